@@ -14,8 +14,7 @@
 
 namespace endstate::cluster {
 
-// Then a member that hasn't joined counts as missing. Each of up to four may wait for five minutes until the kubelet starts it again.
-inline constexpr std::chrono::minutes joining_patience{25};
+inline constexpr std::chrono::minutes joining_patience{15};  // then a member that hasn't joined counts as missing
 
 // Sets the numbers of members in the site. The notes on the volumes count if the status is older, or was lost.
 void count_members(const HostedInput& input, Site& site);

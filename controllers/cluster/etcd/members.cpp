@@ -25,6 +25,7 @@ namespace {
 constexpr auto begun_after = 5s;     // a container that runs for this long has data: without data it ends at once
 constexpr auto list_max_age = 600s;  // of the output of `member list`
 constexpr auto list_again = 10s;
+constexpr std::int64_t long_back_off_after = 3;  // restarts: the kubelet then waits for 40 s to 5 minutes before the next
 
 // The error of an etcd that has no data and isn't named in --initial-cluster (go.etcd.io/etcd server/v3/config:
 // ServerConfig.hasLocalMember). An etcd with data never reports it. The exit code is the same for all errors, so this text is the only
@@ -88,6 +89,8 @@ class MembersPlanner {
     const bool majority = has_majority();
     for (const auto& m : members_)
       if (m.may_start && (&m != subject || !majority || has_begun(m))) allow_start(m, false);
+    for (const auto& m : members_)
+      if (majority && is_between_pods(m)) report_replacement(m);
     if (in_.site.joining > 0 && majority && drop_lost_volume()) return std::move(out_);
     if (subject && majority)
       replace(*subject);
@@ -227,8 +230,15 @@ class MembersPlanner {
         report_problem(m, failure_of(in_.facts, *j));
   }
 
+  void report_replacement(const ObservedMember& m) { out_.progress = in_.site.member(m.i) + " lost its data and is being replaced"; }
+  // It was added again, and the pod that follows the evicted one hasn't reported yet.
+  bool is_between_pods(const ObservedMember& m) const {
+    const auto* last = newest_step(m);
+    return !m.ready && !m.empty && !is_joining(m) && last && (last == step_at(m, "replace") || last == step_at(m, "add"));
+  }
+
   void replace(const ObservedMember& m) {
-    if ((m.empty || m.may_start) && !is_joining(m)) out_.progress = in_.site.member(m.i) + " lost its data and is being replaced";
+    if ((m.empty || m.may_start) && !is_joining(m)) report_replacement(m);
     if (m.empty || m.may_start || under_way(m) || is_joining(m)) report_failure(m);  // a regular member isn't replaced
     if (in_.image.empty() || steps_.any_runs()) return;
     const auto* last = newest_step(m);
@@ -260,6 +270,7 @@ class MembersPlanner {
     const bool learner = entry && entry->learner, begun = entry && !entry->name.empty();
     const bool is_lost = entry && m.empty && !m.may_start && (!learner || begun);
     if ((!entry || is_lost) && clears_way(m, members, then)) return;
+    if (!entry || is_lost) end_back_off(m, entry ? "replace" : "add");
     if (!entry) return start("add", name, {add}, {then}, "it is added as a learner", true);
     if (is_lost) {
       out_.event = name + " lost its data: it is removed and added again";
@@ -276,6 +287,12 @@ class MembersPlanner {
     // It may have started in the meantime and lost its data again, so the list must be newer than its last report.
     if (!m.may_start && m.empty) return created(last) > m.since ? let_join(m, members) : list(m);
     out_.again = 5s;
+  }
+  // Once for each Job that adds the member. A pod that may not start has nothing to lose, and the next one is started at once.
+  void end_back_off(const ObservedMember& m, std::string_view step) {
+    if (!m.empty || m.may_start || steps_.job(step) || container(*m.pod)->restart_count.value_or(0) < long_back_off_after) return;
+    out_.actions.push_back(evict(*m.pod, "it is added, and would wait for the kubelet's back-off"));
+    out_.actions.back().stage = 1;
   }
   // etcd has one learner at a time, and older versions add none while a voter is down. Returns whether another member must go first.
   bool clears_way(const ObservedMember& m, const std::vector<MemberEntry>& members, const JobStep& then) {
@@ -306,16 +323,10 @@ class MembersPlanner {
   void begin_again(const ObservedMember& m, const reconcile::PersistentVolumeClaim& volume) {
     out_.permit = in_.site.member(m.i);
     out_.event = out_.permit + " doesn't catch up: its replacement begins again";
-    const auto& pod = m.pod->metadata;
     out_.actions.push_back(reconcile::write::remove(reconcile::kind_of<reconcile::PersistentVolumeClaim>, volume.metadata, out_.event));
     out_.actions.back().guarded = true;
-    out_.actions.push_back({.operation = reconcile::write::Evict{pod.uid},
-                            .kind = &reconcile::kind_of<Pod>,
-                            .name_space = pod.name_space,
-                            .name = pod.name,
-                            .stage = 1,
-                            .guarded = true,
-                            .why = out_.event});
+    out_.actions.push_back(evict(*m.pod, out_.event));
+    out_.actions.back().stage = 1;
   }
 
   // Names the other members differently, so that only this pod may start with that annotation.
@@ -388,6 +399,16 @@ bool has_lacked_data(const Pod& pod) {
 }
 
 bool lacks_data(const Pod& pod) { return has_lacked_data(pod) && !pod.metadata.deleting() && !container(pod)->state.running; }
+
+reconcile::Action evict(const Pod& pod, std::string why) {
+  const auto& meta = pod.metadata;
+  return {.operation = reconcile::write::Evict{meta.uid},
+          .kind = &reconcile::kind_of<Pod>,
+          .name_space = meta.name_space,
+          .name = meta.name,
+          .guarded = true,
+          .why = std::move(why)};
+}
 
 std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts) {
   for (std::int64_t i = 0; i < site.members; ++i)

@@ -8,7 +8,7 @@
 //               step is a Job with etcdctl, based on a recent `member list`. This happens only if more than half of all members are ready,
 //               and only after that report: a member that is missing, slow or broken in another way isn't touched.
 //               A local volume whose Node was deleted is deleted, too, which leads to that report. So is the volume of a
-//               learner that doesn't catch up.
+//               learner that doesn't catch up. A pod without data that has crashed for long is evicted when its member is added.
 // Growth        A joining member (growth.hpp) is added in the same way. It counts when `member list` shows its vote.
 // Size          see space.hpp.
 #pragma once
@@ -33,6 +33,8 @@ bool is_ready(const reconcile::Pod& pod);
 bool lacks_data(const reconcile::Pod& pod);       // it doesn't run, and has reported that it has no data
 bool has_lacked_data(const reconcile::Pod& pod);  // its last run has ended with that report; it may run again
 std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts);  // returns the first one
+// Returns a guarded eviction of exactly this pod (by its uid). It respects PodDisruptionBudgets.
+reconcile::Action evict(const reconcile::Pod& pod, std::string why);
 
 // Returns whether a change of etcd's StatefulSet must wait because a member is down. The restart of another one could cost the quorum: the
 // controller of the StatefulSet doesn't check that, and replaces the last member first (k8s.io/kubernetes pkg/controller/statefulset,

@@ -69,6 +69,7 @@ struct Etcd {
 
   WallTime wipe_since{};
   bool are_learners_ready = false;  // as before etcd 3.5.18
+  bool allows_evictions = true;
 
   explicit Etcd(std::int64_t members = 3) {
     site.name = "hz-a";
@@ -133,6 +134,7 @@ struct Etcd {
   void crash(std::size_t i, const std::string& why) {
     auto c = etcd_container();
     c.state.waiting = reconcile::Waiting{.reason = "CrashLoopBackOff", .message = {}};
+    c.restart_count = crashes[i];
     c.last_state.terminated = reconcile::Terminated{.exit_code = 1, .reason = "Error", .message = why, .finished_at = now};
     pod(i).status.container_statuses = {c};
   }
@@ -278,6 +280,12 @@ struct Etcd {
   }
   void write(const Action& a) {
     sent->add(a);
+    if (a.get<reconcile::write::Evict>()) {
+      const auto i = static_cast<std::size_t>(a.name.str().back() - '0');
+      REQUIRE((a.guarded && !data[i] && !dead[i] && !facts.pods[i]->metadata.annotations.has(api::annotation::initial_cluster)));
+      if (allows_evictions) lose(i);
+      return;
+    }
     if (a.kind == &reconcile::kind_of<Pod>) {
       REQUIRE(a.verb() == Verb::merge_patch);  // no member's pod is ever deleted, least of all by force: its node may only be out of reach
       auto& p = pod(static_cast<std::size_t>(a.name.str().back() - '0'));
@@ -528,6 +536,39 @@ TEST_CASE("etcd grows by one learner after the other, and keeps its quorum, wher
     REQUIRE((e.site.joining == 0 && e.whole()));
     REQUIRE(std::ranges::none_of(e.done, [](const std::string& step) { return step.starts_with("replace"); }));
   }
+}
+
+TEST_CASE("a member that has crashed for long doesn't wait for the kubelet's back-off", "[hosted][etcd]") {
+  const bool grows = GENERATE(false, true);
+  int slower_without = 0;
+  for (int held = 60; held < 120; held += 7) {
+    Etcd e(grows ? 1 : 3);
+    grows ? e.grow_to(3) : e.lose(1);
+    e.refused = true;
+    e.settle(held);
+    e.refused = false;
+    auto without_evictions = e;
+    e.settle(grows ? 60 : 30);  // for each member, half of the longest back-off
+    INFO(held << ": " << e.story());
+    CHECK((e.site.joining == 0 && e.whole()));
+    without_evictions.allows_evictions = false;
+    without_evictions.settle(grows ? 60 : 30);
+    slower_without += without_evictions.whole() ? 0 : 1;
+    without_evictions.settle(200);
+    CHECK((without_evictions.site.joining == 0 && without_evictions.whole()));
+  }
+  CHECK(slower_without > 0);
+}
+
+TEST_CASE("a member is still being replaced while its evicted pod is away", "[hosted][etcd]") {
+  Etcd e;
+  e.lose(1);
+  e.refused = true;
+  e.settle(60);
+  e.refused = false;
+  e.pass();
+  REQUIRE(e.facts.pods[1]->status.container_statuses.empty());
+  CHECK(e.plan().progress.contains("hz-a-etcd-1 lost its data"));
 }
 
 TEST_CASE("a voter that loses its data while etcd grows is replaced, or reported", "[hosted][etcd]") {

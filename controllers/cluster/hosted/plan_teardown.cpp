@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/etcd/members.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"

@@ -73,6 +73,11 @@ bool awaits_addition(const Pod& pod, const Site& site) {
   return false;
 }
 
+bool is_unready_in(const Pod& pod, ControlPlanePart part) {
+  return pod.metadata.labels.get(api::label::component) == suffix(part) && !pod.metadata.deleting() && !is_ready(pod);
+}
+bool is_young(const Pod& pod, WallTime now) { return now - pod.metadata.creation_timestamp.value_or(now) < report_pods_after; }
+
 }  // namespace
 
 std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, const Site& site, ControlPlanePart part, const Workload& w,
@@ -84,11 +89,16 @@ std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, const Site&
   if (part == ControlPlanePart::etcd && observed && w.status.replicas < site.named_members())
     if (const auto why = failed_create(facts, w, queries); !why.empty()) return PodProblem{kind, w.metadata.key().str(), clip(why)};
   for (const auto& pod : facts.pods) {
-    if (pod->metadata.labels.get(api::label::component) != suffix(part) || pod->metadata.deleting() || is_ready(*pod)) continue;
-    if (now - pod->metadata.creation_timestamp.value_or(now) < report_pods_after || awaits_addition(*pod, site)) continue;
+    if (!is_unready_in(*pod, part) || is_young(*pod, now) || awaits_addition(*pod, site)) continue;
     if (const auto why = waits_for(*pod, part); !why.empty()) return PodProblem{"Pod", pod->metadata.key().str(), clip(why)};
   }
   return std::nullopt;
+}
+
+bool has_young_pod(const HostedFacts& facts, WallTime now) {
+  return std::ranges::any_of(facts.pods, [&](const auto& pod) {
+    return is_young(*pod, now) && std::ranges::any_of(all_parts, [&](ControlPlanePart part) { return is_unready_in(*pod, part); });
+  });
 }
 
 }  // namespace endstate::cluster

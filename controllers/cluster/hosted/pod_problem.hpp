@@ -22,5 +22,7 @@ struct PodProblem {  // kind and name: of the Pod or its workload, name as "<nam
 // `queries` if only they can explain it; a later pass then has the answer in `facts.events`.
 std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, const Site& site, ControlPlanePart part,
                                            const reconcile::Workload& workload, WallTime now, std::vector<reconcile::Query>& queries);
+// Returns whether a part has a pod that isn't ready, and is too new to be reported.
+bool has_young_pod(const HostedFacts& facts, WallTime now);
 
 }  // namespace endstate::cluster

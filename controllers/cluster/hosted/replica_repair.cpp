@@ -161,16 +161,6 @@ class RepairPlanner {
 
 }  // namespace
 
-reconcile::Action evict(const Pod& pod, std::string why) {
-  const auto& meta = pod.metadata;
-  return {.operation = reconcile::write::Evict{meta.uid},
-          .kind = &reconcile::kind_of<Pod>,
-          .name_space = meta.name_space,
-          .name = meta.name,
-          .guarded = true,
-          .why = std::move(why)};
-}
-
 bool is_isolated(const Pod& pod) { return pod.metadata.labels.get(api::label::component).ends_with(isolated_suffix); }
 
 RepairPlan plan_repair(const RepairInput& input) { return RepairPlanner(input).run(); }

@@ -45,8 +45,6 @@ struct RepairPlan {
 };
 RepairPlan plan_repair(const RepairInput& input);
 
-// Returns a guarded eviction of exactly this pod (by its uid). It respects PodDisruptionBudgets.
-reconcile::Action evict(const reconcile::Pod& pod, std::string why);
 bool is_isolated(const reconcile::Pod& pod);
 
 }  // namespace endstate::cluster

@@ -104,8 +104,10 @@ ChildObject policy(const Site& s, ControlPlanePart part) {
 }
 
 ChildObject budget(const Site& s, ControlPlanePart part) {
-  return child(reconcile::kind_of<reconcile::PodDisruptionBudget>, metadata(s, s.child(suffix(part)), suffix(part)),
-               {{"maxUnavailable", 1}, {"selector", {{"matchLabels", selector(s, suffix(part))}}}});
+  Object spec{{"maxUnavailable", 1}, {"selector", {{"matchLabels", selector(s, suffix(part))}}}};
+  // Joining members aren't ready, and use up the budget. Their own pods must still be evicted (etcd/members.hpp).
+  if (part == ControlPlanePart::etcd) spec["unhealthyPodEvictionPolicy"] = s.joining > 0 ? "AlwaysAllow" : "IfHealthyBudget";
+  return child(reconcile::kind_of<reconcile::PodDisruptionBudget>, metadata(s, s.child(suffix(part)), suffix(part)), spec);
 }
 
 }  // namespace
