@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "controllers/model/etcd_versions.hpp"
+
 namespace endstate::cluster {
 
 namespace api = v1alpha1;
@@ -78,12 +80,7 @@ VersionFacts facts_of_version(std::string_view kubernetes) {
   return {.kubernetes = minor_of(kubernetes), .etcd = {}, .emulated = {}, .full = std::string(kubernetes), .line = {}};
 }
 
-std::optional<Minor> minor_of_image(std::string_view image) {
-  image = image.substr(0, image.find('@'));
-  const auto colon = image.rfind(':');
-  if (colon == std::string_view::npos || image.find('/', colon) != std::string_view::npos) return std::nullopt;
-  return minor_of(image.substr(colon + 1));
-}
+std::optional<Minor> minor_of_image(std::string_view image) { return minor_of(tag_of_image(image)); }
 
 VersionFacts facts_of(const api::ClusterPackageVersionSpec& spec) {
   VersionFacts out;

@@ -6,6 +6,8 @@
 #include "controllers/backup/static_pods.hpp"
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/model/etcd_versions.hpp"
 #include "controllers/model/rehearsal.hpp"
 #include "controllers/rehearsal/job.hpp"
 
@@ -32,6 +34,17 @@ std::string cause_in(std::string_view said) {
       return std::string(said.substr(0, said.find('\n')));
     }
   return cluster::last_line(said);
+}
+
+// The copy keeps the members' present etcd, so kubeadm's step is checked here.
+std::string why_etcd_stays(const NextVersion& next, std::string version) {
+  if (const auto kubernetes = cluster::minor_of(next.kubernetes); kubernetes && version.empty())
+    version = cluster::etcd_of_kubeadm(*kubernetes);
+  const auto& etcd = next.programs.at("etcd");
+  const auto removed = std::ranges::find_if(etcd.flags, [](const std::string& flag) { return flag.starts_with("--experimental-"); });
+  auto why = cluster::why_no_etcd_step(cluster::tag_of_image(etcd.image), version);
+  if (!why.empty() || removed == etcd.flags.end() || cluster::minor_of(version) < cluster::Minor{3, 7}) return why;
+  return "etcd " + version + " has no flag " + removed->substr(0, removed->find('=')) + ": remove that, or keep etcd's version";
 }
 
 class RehearsalPlanner {
@@ -80,14 +93,24 @@ class RehearsalPlanner {
     if (type == v1alpha1::ControlPlaneType::external) return end(RehearsalResult::failed, "endstate doesn't run this control plane");
     if (own_.options.image.empty()) return end(RehearsalResult::skipped, "nothing was checked: the operator has no --job-image");
     if (!own_.refused.empty()) return end(RehearsalResult::failed, "its Job can't be created: " + own_.refused);
-    if (type == v1alpha1::ControlPlaneType::machines && !own_.members) {
+    if (type == v1alpha1::ControlPlaneType::machines && !(own_.members && own_.etcd_tag)) {  // a plan loses what it doesn't ask for
       plan_.queries.push_back(backup::static_pods_query(cluster_));
       plan_.queries.back().id = members_query;
+      plan_.queries.push_back({.id = std::string(kubeadm_query),
+                               .cluster = connection_of(cluster_),
+                               .resource = &reconcile::resource_of<reconcile::ConfigMap>,
+                               .name_space = "kube-system",
+                               .name = "kubeadm-config"});
       return;
     }
     const auto next = type == v1alpha1::ControlPlaneType::hosted ? next_of_hosted(cluster_, facts_, rehearsal.version.str())
                                                                  : next_of_members(*own_.members, rehearsal.version.str());
     if (!next) return end(RehearsalResult::failed, next.error().message);
+    if (const auto why = type == v1alpha1::ControlPlaneType::machines ? why_etcd_stays(*next, own_.etcd_tag->value_or("")) : "";
+        !why.empty())
+      return end(RehearsalResult::failed,
+                 why + ". kubeadm takes etcd's version from etcd.local.imageTag in the ConfigMap kube-system/kubeadm-config" +
+                     (*own_.etcd_tag ? "" : ", which can't be read: " + own_.etcd_tag->error().message));
     plan_.actions.push_back(cluster::create_job(rehearsal_job(cluster_, own_.options, facts_.backups, *next), "an upgrade is rehearsed"));
   }
 

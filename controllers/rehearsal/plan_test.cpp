@@ -171,3 +171,50 @@ TEST_CASE("members are rehearsed with the flags of their mirror pods", "[rehears
   CHECK(next.programs.at("kube-apiserver").flags == std::vector<std::string>{"--own=kube-apiserver"});
   CHECK_FALSE(rehearsal::next_of_members(std::string("[]"), "v1.34.3"));
 }
+
+TEST_CASE("members wait if kubeadm would give etcd a step that it doesn't support", "[rehearsal]") {
+  struct Row {
+    std::string kubernetes, present, flag, configured, finding;
+  };
+  const auto row = GENERATE(
+      Row{"v1.37.3", "3.6.8-0", "--name=a", "", "3.6.11 or a later 3.6"}, Row{"v1.37.3", "3.6.8-0", "--name=a", "3.6.11-0", ""},
+      Row{"v1.37.3", "3.6.8-0", "--name=a", "3.7.1-0", "imageTag"}, Row{"v1.37.3", "3.6.11-0", "--name=a", "", ""},
+      Row{"v1.37.3", "3.6.11-0", "--experimental-x=1", "", "no flag --experimental-x:"},
+      Row{"v1.34.3", "3.5.21-0", "--experimental-x=1", "", ""}, Row{"v1.34.3", "3.5.21-0", "--name=a", "3.7.1-0", "give it 3.6 first"});
+  INFO(row.present << " " << row.flag << " " << row.configured);
+  auto members = std::make_shared<v1alpha1::Cluster>();
+  members->spec.control_plane.type = v1alpha1::ControlPlaneType::machines;
+  cluster::ClusterSnapshot s;
+  s.cluster = members;
+  rehearsal::ask_for(*members, row.kubernetes, s.now, members->status.control_plane);
+  nlohmann::json pods;
+  for (const std::string program : {"etcd", "kube-apiserver"}) {
+    auto& pod = pods["items"].emplace_back();
+    pod["metadata"]["annotations"]["kubernetes.io/config.mirror"] = "1";
+    pod["spec"]["containers"][0] = {{"image", "r:5000/" + program + ":" + row.present}, {"command", {program, row.flag}}};
+  }
+  auto status = members->status.control_plane;
+  reconcile::Plan plan;
+  for (int pass = 0; pass < 2; ++pass) {  // each has only the answers to the last one's queries
+    rehearsal::RehearsalFacts facts{.options = {.image = "endstate:1"}};
+    for (const auto& query : std::exchange(plan, {}).queries) {
+      if (query.id == rehearsal::members_query) facts.members = pods.dump();
+      if (query.id == rehearsal::kubeadm_query) facts.etcd_tag = row.configured;
+    }
+    rehearsal::follow_rehearsal(s, facts, status, plan);
+  }
+  CHECK(plan.actions.size() == (row.finding.empty() ? 1 : 0));
+  CHECK((status.rehearsal->result == v1alpha1::RehearsalResult::failed) == !row.finding.empty());
+  CHECK_THAT(status.rehearsal->message.str(), Contains(row.finding));
+}
+
+TEST_CASE_METHOD(Rehearsed, "a Hosted etcd isn't given a step that it doesn't support", "[rehearsal]") {
+  auto next = std::make_shared<v1alpha1::ClusterPackageVersion>(*m.facts.packages.at("v1.34.4"));
+  next->spec.components.etcd.image = "r/etcd:3.7.0-0";
+  m.facts.packages["v1.34.4"] = next;
+  upgrade();
+  CHECK(is_untouched());
+  CHECK(played.jobs.empty());
+  CHECK(m.why("Stalled") == "VersionSkew");
+  CHECK_THAT(m.cluster.status.blocked_by->message.str(), Contains("etcd 3.6.4 can't go to 3.7"));
+}

@@ -21,6 +21,10 @@ struct Pilot : MetaCluster {
   const api::EtcdStatus& etcd() const { return *cluster.status.control_plane.etcd; }
   std::int64_t pods() const { return replicas_in(facts.workloads.at("hz-a-etcd")); }
   json pod_spec(const std::string& workload) const { return json::parse(facts.workloads.at(workload).spec.raw.view())["template"]["spec"]; }
+  std::string unready_pods_may_go() const {
+    const auto* budget = find_child(facts, reconcile::kind_of<reconcile::PodDisruptionBudget>, "hz-a-etcd");
+    return json::parse(budget->spec.raw.view()).value("unhealthyPodEvictionPolicy", "");
+  }
   // New pods that find a node report that they have no data, and the first member stays ready.
   void play(int rounds = 12) {
     for (int round = 0; round < rounds; ++round) {
@@ -51,12 +55,14 @@ TEST_CASE("the first member knows the new ones before their pods exist, and they
   m.play();
   CHECK(m.pods() == 3);
   CHECK((m.etcd().replicas == 1 && !m.etcd().joining));
+  CHECK(m.unready_pods_may_go() == "IfHealthyBudget");
   CHECK(m.is("Reconciling", ConditionStatus::true_));
   m.nodes = 3;
   m.play(3);
   CHECK((m.etcd().replicas == 3 && m.etcd().joining == 2));
   CHECK(m.is("Ready", ConditionStatus::true_));
   CHECK(m.is("Stalled", ConditionStatus::false_));
+  CHECK(m.unready_pods_may_go() == "AlwaysAllow");
   CHECK(m.pod_spec("hz-a-apiserver")["hostAliases"].size() == 1);
   CHECK(m.operations == std::vector<std::string>(2, std::string(api::operation::control_plane_update)));
 
@@ -107,6 +113,24 @@ TEST_CASE("a growth that finds no nodes is taken back by an edit, and holds noth
     CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
     CHECK(m.pods() == 3);
   }
+}
+
+TEST_CASE("parts that wait for more replicas are healthy, unlike one that was scaled down by hand", "[hosted][etcd]") {
+  auto m = running(3);
+  m.no.emplace();
+  const bool is_edited = GENERATE(true, false);
+  if (is_edited) {
+    m.cluster.spec.control_plane.replicas = 5;
+    m.cluster.metadata.generation = m.cluster.metadata.generation.value_or(1) + 1;
+  } else {
+    auto& scheduler = m.facts.workloads.at("hz-a-scheduler");
+    auto spec = json::parse(scheduler.spec.raw.view());
+    spec["replicas"] = scheduler.status.ready_replicas = 1;
+    scheduler.spec.raw = spec.dump();
+  }
+  m.pass();
+  CHECK(m.is("ControlPlaneReady", is_edited ? ConditionStatus::true_ : ConditionStatus::false_));
+  CHECK(m.is("Reconciling", ConditionStatus::true_));
 }
 
 TEST_CASE("etcd grows only by an edit, and under a permit", "[hosted][etcd]") {

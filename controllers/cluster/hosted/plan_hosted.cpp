@@ -27,9 +27,8 @@
 #include "controllers/cluster/hosted/reach/exposure_facts.hpp"
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/abort.hpp"
-#include "controllers/cluster/hosted/release/backup_gate.hpp"
+#include "controllers/cluster/hosted/release/gates.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
-#include "controllers/model/rehearsal.hpp"
 #include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {
@@ -73,58 +72,6 @@ void add_warnings(HostedPass& pass) {
   if (pass.out.status.etcd) pass.out.space_low = space_line(pass.out.status.etcd->members);
   pass.out.safeguards_off = safeguards_off(pass);
   pass.out.lacks_room = lack_of_room(pass);
-}
-
-bool is_recorded_release(const HostedPass& pass) {
-  const auto& history = pass.in.cluster.status.history;
-  return !history.empty() && history.back().result == api::ReleaseResult::none && history.back().package_version == pass.release.wanted;
-}
-
-bool is_new_minor(const VersionFacts& from, const VersionFacts& to) {
-  return to.kubernetes > from.kubernetes || behaves_as(to) > behaves_as(from);
-}
-
-// Returns true if a control plane without snapshots must wait for a backup, before a new minor version of Kubernetes or of etcd.
-bool awaits_backup(HostedPass& pass, const std::string& hop) {
-  const auto& versions = pass.release.versions;
-  const auto from = versions.find(pass.release.current), to = versions.find(hop);
-  if (pass.site.snapshots.enabled || from == versions.end() || to == versions.end()) return false;
-  if (!is_new_minor(from->second, to->second) && !(from->second.etcd && to->second.etcd > from->second.etcd)) return false;
-  const auto why = awaited_backup(pass.in.cluster, pass.in.facts.backups, {hop, pass.release.wanted, true});
-  if (why && why->serious) pass.problem(why->reason, why->kind, why->name, why->message, false);
-  return why || !is_recorded_release(pass);
-}
-
-// Returns true if the release must wait for a snapshot. If it changes etcd or the API server, it needs one that was started for it, and
-// another one for each further minor version. It also waits for its backups, unless they fail: a snapshot is enough to go back.
-bool awaits_snapshot(HostedPass& pass, std::string_view hop) {
-  const auto& in = pass.in;
-  const auto& release = pass.release;
-  if (!pass.site.snapshots.enabled || in.cluster.metadata.annotations.get(api::annotation::skip_snapshot) == release.wanted) return false;
-  const auto from = in.facts.packages.find(release.current), to = in.facts.packages.find(hop);
-  if (from == in.facts.packages.end() || to == in.facts.packages.end()) return false;
-  const auto &a = from->second->spec.components, &b = to->second->spec.components;
-  if (a.etcd == b.etcd && a.kube_api_server == b.kube_api_server) return false;
-  pass.snapshot_since = is_recorded_release(pass) ? in.cluster.status.history.back().start_time : in.now;
-  for (const auto& step : release.steps)
-    if (step.state == api::PlanStepState::done) pass.snapshot_since = std::max(pass.snapshot_since, step.start_time);
-  const auto& etcd = pass.out.status.etcd;
-  if (etcd && std::any_of(etcd->snapshots.begin(), etcd->snapshots.end(), [&](const auto& s) { return s.time >= pass.snapshot_since; }))
-    return !in.facts.backups.lacking.empty() && !in.facts.backups.is_failing;
-  pass.snapshot_before = hop;
-  return true;
-}
-
-// Returns true if the release must wait for the rehearsal of a new minor version.
-bool awaits_rehearsal(HostedPass& pass, const std::string& hop) {
-  const auto& versions = pass.release.versions;
-  const auto from = versions.find(pass.release.current), to = versions.find(hop);
-  if (from == versions.end() || to == versions.end()) return false;
-  if (!is_new_minor(from->second, to->second)) return false;
-  const auto gate = rehearsal::pass_rehearsal(pass.in.cluster, hop, pass.in.now, pass.out.status);
-  if (!gate.finding.empty()) pass.problem(reason::rehearsal_failed, "Cluster", pass.site.name, gate.finding, false);
-  if (!gate.is_open) pass.look_again_after(10s);
-  return !gate.is_open;
 }
 
 // Stores the decision about the release in the status.
@@ -220,7 +167,8 @@ class HostedPlanner {
     for (const auto* p : {&no_tunnel_server_, &exposure_.problem})
       if (const auto& one = *p) pass_.problem(one->reason, one->kind, one->name, one->message, one->serious);
     pass_.look_again_after(exposure_.again);
-    if (site_.voters() < site_.named_members()) pass_.look_again_after(report_pods_after);  // no event says that a pod has waited long
+    if (site_.voters() < site_.named_members() || has_young_pod(in_.facts, in_.now))
+      pass_.look_again_after(report_pods_after);  // no event says that time is up
     add_warnings(pass_);
     report_refused(false);
     if (pass_.lost) pass_.problem(pass_.lost->reason, pass_.lost->kind, pass_.lost->name, pass_.lost->message, false);
@@ -292,9 +240,7 @@ class HostedPlanner {
       no_tunnel_server_ = missing_tunnel_server(in_, hop);
       if (no_tunnel_server_) return true;
     }
-    const std::string name(hop);
-    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop) || awaits_backup(pass_, name) ||
-           awaits_rehearsal(pass_, name);
+    return (pass_.awaits_settings && !pass_.settings_problem) || waits_at_gates(pass_, std::string(hop));
   }
   void look_at_parts() {
     const auto& plane = in_.cluster.status.control_plane;
@@ -388,7 +334,7 @@ class HostedPlanner {
     for (const auto part : all_parts) {
       const bool complete = pass_.found(part) && pass_.found(part)->status.ready_replicas >= pass_.replicas(part);
       if (part == ControlPlanePart::etcd) record_etcd(complete);
-      if (complete || (part == ControlPlanePart::etcd && only_awaits_joining())) continue;
+      if (complete || (part == ControlPlanePart::etcd ? only_awaits_joining() : only_awaits_scaling(part))) continue;
       not_ready += (not_ready.empty() ? "" : ", ") + std::string(component_name(part)) + " " + count(part);
       if (const auto why = pod_problems_.find(part); why != pod_problems_.end()) not_ready += " (" + why->second.message + ")";
     }
@@ -399,6 +345,13 @@ class HostedPlanner {
     else
       out_.control_plane =
           is_false(release_.current.empty() ? reason::control_plane_creating : reason::control_plane_unhealthy, "not ready: " + not_ready);
+  }
+  // The parts get more replicas one after the other, and each needs a permit. One that a user has scaled down doesn't count.
+  bool only_awaits_scaling(ControlPlanePart part) const {
+    const auto* w = pass_.found(part);
+    if (w == nullptr || w->status.ready_replicas < std::max<std::int64_t>(1, replicas_in(*w))) return false;
+    const auto package = in_.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version));
+    return package != in_.facts.packages.end() && !has_drifted(*w, released_workload(pass_, part, *package->second));
   }
   bool only_awaits_joining() const {
     const auto* etcd = pass_.found(ControlPlanePart::etcd);

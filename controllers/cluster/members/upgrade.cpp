@@ -2,13 +2,11 @@
 
 #include <algorithm>
 
-#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/release.hpp"
-#include "controllers/cluster/hosted/release/backup_gate.hpp"
+#include "controllers/cluster/upgrade_gates.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/members.hpp"
-#include "controllers/model/rehearsal.hpp"
 #include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {
@@ -86,18 +84,17 @@ class MemberUpgradePlanner {
     plane_.wanted_version = version_of(wanted_);
     const bool is_known = s_.hosted.nodes_known && !s_.cluster->status.control_plane.version.empty() && !plane_.wanted_version.empty();
     if (steps.back().state != api::PlanStepState::pending || !is_known) return std::nullopt;
-    if (auto problem = skew()) return problem;
     const bool is_new_minor = minor_of(plane_.wanted_version) > minor_of(control_plane_of(*s_.cluster).newest);
-    if (auto problem = awaited_backup(*s_.cluster, s_.hosted.backups, {plane_.wanted_version.str(), wanted_.str(), is_new_minor}))
-      return problem;
+    const GatedUpgrade upgrade{.version = plane_.wanted_version.str(),
+                               .package = wanted_.str(),
+                               .skew = skew(),
+                               .is_one_way = is_new_minor,
+                               .is_new_minor = is_new_minor};
+    const auto closed = closed_gate(*s_.cluster, s_.hosted.backups, upgrade, s_.now, plane_);
+    if (closed && closed->gate < UpgradeGate::rehearsal) return closed->problem;
     if (!s_.hosted.backups.takes_etcd || s_.cluster->metadata.annotations.get(api::annotation::skip_snapshot) == wanted_.view())
       steps = {steps.back()};
-    if (is_new_minor) {
-      const auto gate = rehearsal::pass_rehearsal(*s_.cluster, plane_.wanted_version.str(), s_.now, plane_);
-      if (!gate.finding.empty())
-        return HostedProblem{api::reason::rehearsal_failed, "Cluster", s_.cluster->metadata.name.str(), gate.finding};
-      if (!gate.is_open) return std::nullopt;
-    }
+    if (closed) return closed->problem;
     steps.front().state = api::PlanStepState::done;
     steps.back().state = api::PlanStepState::running;
     steps.back().start_time = s_.now;
@@ -137,7 +134,10 @@ class MemberUpgradePlanner {
 MemberUpgradePlan plan_members(const ClusterSnapshot& snapshot) {
   MemberUpgradePlan out{snapshot.cluster->status.control_plane, snapshot.cluster->status.history};
   out.status.endpoint = snapshot.cluster->spec.control_plane.endpoint;
-  if (const auto end = snapshot.connection.ca_end; end != WallTime{}) out.status.certificates = {{"ca", end, {}}};
+  if (!snapshot.cluster->spec.control_plane.machine_set_ref)
+    out.status.certificates.clear();
+  else if (const auto end = snapshot.connection.ca_end; end != WallTime{})
+    out.status.certificates = {{"ca", end, {}}};
   if (snapshot.are_members_known) out.problem = MemberUpgradePlanner(snapshot, out).run();
   return out;
 }

@@ -146,4 +146,7 @@ TEST_CASE_METHOD(MembersInUpgrade, "the end of the members' CA is reported, also
     pass();
     CHECK(cluster->status.control_plane.certificates == std::vector<v1alpha1::CertificateStatus>{{"ca", end, {}}});
   }
+  cluster->spec.control_plane.machine_set_ref.reset();  // the members were given back
+  pass();
+  CHECK(cluster->status.control_plane.certificates.empty());
 }

@@ -1,9 +1,11 @@
-#include "controllers/cluster/hosted/release/backup_gate.hpp"
+#include "controllers/cluster/upgrade_gates.hpp"
 
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "controllers/model/rehearsal.hpp"
 
 namespace endstate::cluster {
+namespace {
 
 std::optional<HostedProblem> awaited_backup(const v1alpha1::Cluster& cluster, const backup::BackupCover& cover,
                                             const GatedUpgrade& upgrade) {
@@ -24,6 +26,25 @@ std::optional<HostedProblem> awaited_backup(const v1alpha1::Cluster& cluster, co
                        message + ", which has failed or is paused. To upgrade without one: kubectl annotate --overwrite -n " +
                            meta.name_space.str() + " cluster.endstate.dev " + meta.name.str() + " " +
                            std::string(v1alpha1::annotation::skip_snapshot) + "=" + upgrade.package};
+}
+
+}  // namespace
+
+std::optional<ClosedGate> closed_gate(const v1alpha1::Cluster& cluster, const backup::BackupCover& cover, const GatedUpgrade& upgrade,
+                                      WallTime now, v1alpha1::ControlPlaneStatus& status) {
+  if (upgrade.skew) return ClosedGate{UpgradeGate::skew, upgrade.skew};
+  if (upgrade.awaits_snapshot) {
+    if (upgrade.awaits_snapshot()) return ClosedGate{UpgradeGate::copy};
+  } else if (upgrade.needs_copy) {
+    if (auto problem = awaited_backup(cluster, cover, upgrade); problem || !upgrade.is_recorded)
+      return ClosedGate{UpgradeGate::copy, problem};
+  }
+  if (!upgrade.is_new_minor) return std::nullopt;
+  const auto gate = rehearsal::pass_rehearsal(cluster, upgrade.version, now, status);
+  if (gate.is_open) return std::nullopt;
+  if (gate.finding.empty()) return ClosedGate{UpgradeGate::rehearsal};
+  return ClosedGate{UpgradeGate::rehearsal,
+                    HostedProblem{v1alpha1::reason::rehearsal_failed, "Cluster", cluster.metadata.name.str(), gate.finding}};
 }
 
 }  // namespace endstate::cluster
