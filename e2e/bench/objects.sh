@@ -14,8 +14,8 @@ made_up_lock() {
 catalog_packages() {
   made_up_lock "$1" >"$RUN_DIR/lock"
   "$ROOT/build/bin/kubectl-endstate" catalog add "v$1" --lock "$RUN_DIR/lock" --check=false -o yaml |
-    kubectl_admin label --local -f - made-by=bench -o json | jq -s '{apiVersion: "v1", kind: "List", items: [
-      .[] | (.items // [.])[] | select(.kind == "MachinePackageVersion") | del(.spec.minorChangeDisruption, (.. | objects | .keepEdits))
+    kubectl_admin label --local -f - made-by=bench -o json | jq '{apiVersion: "v1", kind: "List", items: [
+      .metadata.annotations["endstate.dev/bundled-packages"] | fromjson[] | del(.spec.minorChangeDisruption, (.. | objects | .keepEdits))
       | if .spec.install.method == "File" then .spec.install |= (.method = "Archive" | del(.path)) else . end
       | (.. | strings) |= gsub("\\$\\{endstate\\.(?<name>clusterDNS|clusterDomain|resolvConf|nodeIP)}"; .name)]}'
 }

@@ -4,7 +4,7 @@
 # No value is an error, because a machine may be slow. The exit code is 1 only if a run didn't finish.
 #
 #   BENCH_MACHINES   the sizes, separated by blanks (default "2000 10000", which takes more than an hour on two cores)
-#   BENCH_BASELINE   the commit to compare with (default 4189df8); empty: none
+#   BENCH_BASELINE   the commit to compare with (default 26ec9261); empty: none
 #   BENCH_IDLE       for how many seconds the idle operator is watched (default 60)
 #   BENCH_PROFILE    seconds: writes CPU profiles of both API servers, for `go tool pprof`
 #   KEEP             not empty: the last run keeps running (`make down` with RUN_DIR=.run/bench and .run/bench/business stops it)
@@ -15,7 +15,7 @@ export RUN_DIR=${RUN_DIR:-.run/bench} PORT_BASE=${PORT_BASE:-21000}
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
 read -ra sizes <<<"${BENCH_MACHINES:-2000 10000}"
-baseline=${BENCH_BASELINE-4189df8}
+baseline=${BENCH_BASELINE-26ec9261}
 results=$ROOT/.run/bench-results
 rm -rf "$results"
 mkdir -p "$results"
