@@ -221,7 +221,7 @@ reconcile::Query kubelet_lease_query(const Pass& p, std::string_view id, std::ch
 
 // A kubelet that was restarted is healthy on its host before it reaches the API server, and for almost a minute the Node shows the old
 // one's Ready. Any package can restart it. So an update doesn't end, and a failed one doesn't recover, before the Node has the new version
-// and the kubelet has renewed its Lease, which it does every 10 s.
+// and the kubelet was heard from (loop/kubelet.hpp).
 void await_kubelet(Pass& p, Gate& packages, const Gate& node) {
   // A Job is refused only after all other gates have passed. To doubt them after each restart of the operator would be a symptom.
   const bool is_in_doubt = p.updating() || (has_failed(p) && p.status.last_operation->reason != reason::validation_refused);

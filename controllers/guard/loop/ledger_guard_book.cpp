@@ -272,7 +272,7 @@ bool LedgerBook::have_budgets_changed() const {
 }
 
 void LedgerBook::finish_stored() {
-  questions_.mark_stored(invitations_.has_line());
+  questions_.mark_stored(invitations_.has_line(), context_.fleets.of(context_.cluster).locks());
   for (const auto& [place, operation, way_back] : fresh_) metrics_.add_grant(operation);
   if (distrust_) metrics_.count_distrust(*distrust_);
   if (!verdicts_.empty() && have_budgets_changed()) return round();  // while the ledger was being stored

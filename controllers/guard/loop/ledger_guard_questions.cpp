@@ -13,6 +13,7 @@ namespace {
 constexpr std::chrono::milliseconds gather = 50ms;            // how long requests are gathered after a decision
 constexpr std::chrono::milliseconds gather_loaded = 200ms;    // the same, if several callers asked at once
 constexpr std::chrono::milliseconds gather_longest = 1250ms;  // the same, if many callers ask one after the other
+constexpr std::chrono::milliseconds gather_for_each = 20ms;   // at most, for each operation that is at work
 constexpr std::size_t full_group = 62;                        // with this many requests, the next write doesn't wait for more
 constexpr std::size_t max_per_write = 500;                    // requests; the others are decided in the next batch
 
@@ -58,14 +59,14 @@ std::size_t Questions::batch_requests() const {
   return n;
 }
 
-void Questions::mark_stored(bool others_wait) {
+void Questions::mark_stored(bool others_wait, std::size_t at_work) {
   stored_at_ = env_.now().mono;
   if (batch_.size() <= 1)
     pause_ = gather;
   else if (others_wait || batch_requests() >= full_group)
     pause_ = gather_loaded;
   else
-    pause_ = std::clamp(2 * pause_, gather_loaded, gather_longest);
+    pause_ = std::clamp(std::min(2 * pause_, gather_for_each * static_cast<std::int64_t>(at_work)), gather_loaded, gather_longest);
   not_before_ = stored_at_ + pause_;
 }
 

@@ -37,8 +37,9 @@ class Questions {
   const std::vector<Question>& batch() const { return batch_; }
   std::size_t batch_requests() const;
   // Must be called before finish_batch() if the batch was stored. The next write then waits longer, so that it stores about 50 permits.
-  // Not if others wait for room in a budget: few more can come, and each permit that waits here takes that room.
-  void mark_stored(bool others_wait);
+  // Not if others wait for room in a budget: few more can come, and each permit that waits here takes that room. Nor if few
+  // operations are `at_work`: a rollout may wait for these permits before it asks for more.
+  void mark_stored(bool others_wait, std::size_t at_work);
   // Answers all questions of the batch. Callers may ask again from inside their callbacks.
   void finish_batch(reconcile::Result<std::vector<reconcile::Verdict>> result);
 

@@ -941,6 +941,20 @@ TEST_CASE("a business cluster's word counts in its own Cluster's account, whatev
   CHECK(fleets.of({"prod", "hz"}).locks() == 1);
 }
 
+TEST_CASE("a rollout that waits for its few permits gets them without a long pause", "[ledger]") {
+  World w;
+  w.cluster();
+  w.machines(20);
+  Process p(w.world, w.server, "operator");
+  w.world.run_for(5s);
+  int granted = 0;
+  for (int i = 0; i < 20; i += 2) {
+    for (const int one : {i, i + 1})
+      p.guard.ask({w.request(one)}, [&](const Result<std::vector<Verdict>>& v) { granted += World::text(v) == "granted" ? 1 : 0; });
+    REQUIRE(w.world.run_until([&] { return granted == i + 2; }, 500ms));
+  }
+}
+
 TEST_CASE("creations one after the other, 40 a second, cost about a write a second", "[ledger]") {
   World w;
   w.cluster();

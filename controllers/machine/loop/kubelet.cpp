@@ -26,6 +26,26 @@ bool shows_same_work(const api::HostAssignment& a, const api::HostAssignment& b)
   return a.metadata.uid == b.metadata.uid && a.metadata.generation == b.metadata.generation && a.status.packages == b.status.packages;
 }
 
+bool is_package(const Package& package, std::string_view name) { return package.version && package.version->spec.package_name == name; }
+
+// Returns whether the agent is through with that slot when it starts the package of that name.
+bool is_part_of(const MachineInput& in, const Text& slot, std::string_view name, std::size_t depth = 0) {
+  const auto package = std::ranges::find_if(in.packages, [&](const Package& one) { return is_package(one, name); });
+  if (package == in.packages.end() || depth > in.packages.size()) return false;
+  return package->slot == slot || std::ranges::any_of(package->version->spec.requires_, [&](const auto& required) {
+           return is_part_of(in, slot, required.package_name, depth + 1);
+         });
+}
+
+// Anything else could restart the kubelet again.
+bool changes_only_up_to_kubelet(const MachineInput& in, const api::HostAssignmentSpec& from) {
+  const auto& to = in.assignment->spec;
+  return from.files == to.files && from.values == to.values && from.requests == to.requests && from.cluster_info == to.cluster_info &&
+         std::ranges::equal(from.packages, to.packages, [&](const auto& a, const auto& b) {
+           return a == b || (a.name == b.name && is_part_of(in, b.name, "kubelet"));
+         });
+}
+
 }  // namespace
 
 // While the API server is away, no Lease can be renewed.
@@ -47,6 +67,33 @@ void KubeletLeases::read_beside_silent_agent(const reconcile::Snapshot& s, Machi
   in.kubelet_lease = {.renewed = read.renewed, .is_expired = unchanged >= 2 * lasts};
 }
 
+// Only a host whose last operation has succeeded is known to run the kubelet that its Node shows.
+void KubeletLeases::note_before_update(const MachineInput& in) {
+  const auto key = in.machine->metadata.key();
+  const auto& status = in.machine->status;
+  const bool is_settled = !status.operation && (!status.last_operation || status.last_operation->result == api::OperationResult::succeeded);
+  const auto known = befores_.find(key);
+  const bool is_unchanged =
+      known != befores_.end() && in.assignment && known->second.assignment->spec.packages == in.assignment->spec.packages;
+  if (!is_settled && !is_unchanged) return;
+  const bool gets_kubelet =
+      std::ranges::any_of(in.packages, [](const Package& one) { return is_package(one, "kubelet") && !one.replaces.empty(); });
+  if (gets_kubelet && in.assignment && in.node)
+    befores_[key] = {in.assignment, in.node->status.node_info.kubelet_version};
+  else
+    befores_.erase(key);
+}
+
+bool KubeletLeases::has_new_kubelet_reported(const MachineInput& in) const {
+  const auto known = befores_.find(in.machine->metadata.key());
+  const auto& operation = in.machine->status.operation;
+  if (known == befores_.end() || !in.node || !operation || operation->reboot.value_or(false)) return false;
+  const auto& [before, version] = known->second;
+  const auto &from = before->metadata, &to = in.assignment->metadata;
+  return !version.empty() && in.node->status.node_info.kubelet_version != version && from.uid == to.uid &&
+         to.generation == from.generation.value_or(0) + 1 && changes_only_up_to_kubelet(in, before->spec);
+}
+
 // Both reads must be younger than the agent's last report of a package, because the kubelet before the update has renewed the Lease, too.
 void KubeletLeases::read_after_update(const reconcile::Snapshot& s, MachineInput& in) {
   const auto key = in.machine->metadata.key();
@@ -63,7 +110,7 @@ void KubeletLeases::read_after_update(const reconcile::Snapshot& s, MachineInput
     if (lease && !hearing.first) hearing.first = lease->spec.renew_time.time;
     if (can_tell_nothing(fact->second) || (lease && lease->spec.renew_time.time != hearing.first)) hearing.is_over = true;
   }
-  if (!hearing.is_over) in.kubelet_unheard = s.now.mono - hearing.since;
+  if (!hearing.is_over && !has_new_kubelet_reported(in)) in.kubelet_unheard = s.now.mono - hearing.since;
 }
 
 }  // namespace endstate::machine

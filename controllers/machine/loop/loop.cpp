@@ -637,8 +637,8 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_host(s, in);
   if (in.assignment && in.machine->metadata.deleting()) in.assignment_has_machine = has_machine(s, key.name_space, *in.assignment);
   read_node(s, in);
-  kubelets_.read(s, in);
   read_packages(s, in);
+  kubelets_.read(s, in);
   read_installed(s, in);
   read_config_maps(s, in);
   read_gate_pods(s, in);

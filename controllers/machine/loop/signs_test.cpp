@@ -151,6 +151,44 @@ TEST_CASE_METHOD(SignWorld, "an update succeeds only when the kubelet has renewe
   CHECK(m("m1")->status.last_operation->result == api::OperationResult::succeeded);
 }
 
+TEST_CASE_METHOD(SignWorld, "another version in the Node ends an update, if nothing can have restarted that kubelet", "[machine]") {
+  must({.verb = Verb::create,
+        .resource = &resource_of<reconcile::Lease>,
+        .name_space = "kube-node-lease",
+        .body = R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"h1"},"spec":{"renewTime":")" +
+                reconcile::format_rfc3339_micro(world.wall()) + "\"}}"});
+  const auto report = [&](const std::string& version) {
+    patch(resource_of<reconcile::Node>, {}, "h1", "status", R"({"status":{"nodeInfo":{"kubeletVersion":")" + version + "\"}}}");
+    steps(5);
+  };
+  report("v1.34.3");
+  package("k-2", "None");
+  update("m1", "k-2", "rev2");
+  bool is_proof = false;
+  SECTION("only the kubelet changes") { is_proof = true; }
+  SECTION("a new leader doesn't know the version before") {
+    steps(5);
+    restart();
+  }
+  SECTION("the update is replaced by the next") {
+    steps(5);
+    package("k-3", "None");
+    update("m1", "k-3", "rev3");
+  }
+  SECTION("another package changes, too") {
+    must({.verb = Verb::create,
+          .resource = &resource_of<api::MachinePackageVersion>,
+          .body = R"({"apiVersion":"endstate.dev/v1alpha1","kind":"MachinePackageVersion","metadata":{"name":"f-1"},)"
+                  R"("spec":{"packageName":"firewall","version":"1","disruption":"None"}})"});
+    patch(resource_of<api::Machine>, "default", "m1", "",
+          R"({"spec":{"packages":[{"name":"kubelet","versionRef":{"name":"k-2"}},{"name":"firewall","versionRef":{"name":"f-1"}}]}})");
+  }
+  steps(10);
+  REQUIRE(m("m1")->status.operation);
+  report("v1.34.4");
+  CHECK(m("m1")->status.operation.has_value() != is_proof);
+}
+
 TEST_CASE_METHOD(SignWorld, "while kube-controller-manager is down, a dead host's Node is unreachable by its kubelet's Lease", "[repair]") {
   const std::string nodes = "kube-node-lease", id(kubelet_query);
   std::chrono::seconds ahead{0};  // how much the host's clock is ahead of ours
