@@ -16,7 +16,7 @@ using reconcile::Key, reconcile::Kind, reconcile::kind_of, reconcile::Ref;
 
 namespace {
 
-constexpr auto compare_period = 60s;  // each cluster, where there are few; at most ten clusters a second
+constexpr std::chrono::milliseconds compare_period = 60s;  // each cluster, where there are few; at most ten clusters a second
 
 Key cluster_of(const api::Machine& m) { return {m.metadata.name_space, m.spec.cluster_name}; }
 

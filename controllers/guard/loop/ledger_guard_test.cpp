@@ -911,6 +911,23 @@ TEST_CASE("what is under way, counted change by change, is what counting from no
   }
 }
 
+TEST_CASE("each of many clusters is counted again once a minute", "[ledger]") {
+  World w;
+  for (int i = 0; i < 100; ++i) {
+    api::Cluster c;
+    c.metadata.name = "c" + std::to_string(i);
+    c.metadata.name_space = "prod";
+    c.spec.control_plane.type = api::ControlPlaneType::external;
+    w.store(c);
+  }
+  Process p(w.world, w.server, "operator");
+  w.world.run_for(3min);
+  const auto text = p.metrics.text();
+  const std::string name = "guard_recounts_total ";
+  const auto recounts = std::stoi(text.substr(text.rfind(name) + name.size()));
+  CHECK((recounts >= 150 && recounts <= 300));
+}
+
 TEST_CASE("a business cluster's word counts in its own Cluster's account, whatever it names", "[ledger]") {
   World w;
   w.cluster();
