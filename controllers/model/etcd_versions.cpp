@@ -33,10 +33,4 @@ std::string etcd_of_kubeadm(Minor kubernetes) {
   return kubernetes.minor == 37 ? "3.7" : kubernetes.minor >= 34 ? "3.6" : "3.5";
 }
 
-std::string_view tag_of_image(std::string_view image) {
-  image = image.substr(0, image.find('@'));
-  const auto colon = image.rfind(':');
-  return colon == std::string_view::npos || image.find('/', colon) != std::string_view::npos ? std::string_view() : image.substr(colon + 1);
-}
-
 }  // namespace endstate::cluster

@@ -13,6 +13,4 @@ std::string why_no_etcd_step(std::string_view from, std::string_view to);
 // Returns the minor version of etcd that kubeadm installs unless its configuration names one, or "" if that isn't known.
 std::string etcd_of_kubeadm(Minor kubernetes);
 
-std::string_view tag_of_image(std::string_view image);  // empty if it has none
-
 }  // namespace endstate::cluster

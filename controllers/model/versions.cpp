@@ -4,7 +4,7 @@
 #include <array>
 #include <charconv>
 
-#include "controllers/model/etcd_versions.hpp"
+#include "controllers/common/image_tag.hpp"
 
 namespace endstate::cluster {
 

@@ -6,6 +6,7 @@
 #include "controllers/backup/static_pods.hpp"
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/image_tag.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/etcd_versions.hpp"
 #include "controllers/model/rehearsal.hpp"

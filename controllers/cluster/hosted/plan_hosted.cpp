@@ -74,6 +74,14 @@ void add_warnings(HostedPass& pass) {
   pass.out.lacks_room = lack_of_room(pass);
 }
 
+// The parts get more replicas one after the other, and each needs a permit. One that a user has scaled down doesn't count.
+bool only_awaits_scaling(const HostedPass& pass, ControlPlanePart part) {
+  const auto* w = pass.found(part);
+  if (w == nullptr || w->status.ready_replicas < std::max<std::int64_t>(1, replicas_in(*w))) return false;
+  const auto package = pass.in.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version));
+  return package != pass.in.facts.packages.end() && !has_drifted(*w, released_workload(pass, part, *package->second));
+}
+
 // Stores the decision about the release in the status.
 void report_release(HostedPass& pass) {
   const auto& decision = pass.decision;
@@ -334,7 +342,7 @@ class HostedPlanner {
     for (const auto part : all_parts) {
       const bool complete = pass_.found(part) && pass_.found(part)->status.ready_replicas >= pass_.replicas(part);
       if (part == ControlPlanePart::etcd) record_etcd(complete);
-      if (complete || (part == ControlPlanePart::etcd ? only_awaits_joining() : only_awaits_scaling(part))) continue;
+      if (complete || (part == ControlPlanePart::etcd ? only_awaits_joining() : only_awaits_scaling(pass_, part))) continue;
       not_ready += (not_ready.empty() ? "" : ", ") + std::string(component_name(part)) + " " + count(part);
       if (const auto why = pod_problems_.find(part); why != pod_problems_.end()) not_ready += " (" + why->second.message + ")";
     }
@@ -345,13 +353,6 @@ class HostedPlanner {
     else
       out_.control_plane =
           is_false(release_.current.empty() ? reason::control_plane_creating : reason::control_plane_unhealthy, "not ready: " + not_ready);
-  }
-  // The parts get more replicas one after the other, and each needs a permit. One that a user has scaled down doesn't count.
-  bool only_awaits_scaling(ControlPlanePart part) const {
-    const auto* w = pass_.found(part);
-    if (w == nullptr || w->status.ready_replicas < std::max<std::int64_t>(1, replicas_in(*w))) return false;
-    const auto package = in_.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version));
-    return package != in_.facts.packages.end() && !has_drifted(*w, released_workload(pass_, part, *package->second));
   }
   bool only_awaits_joining() const {
     const auto* etcd = pass_.found(ControlPlanePart::etcd);

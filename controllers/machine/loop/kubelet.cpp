@@ -28,22 +28,37 @@ bool shows_same_work(const api::HostAssignment& a, const api::HostAssignment& b)
 
 bool is_package(const Package& package, std::string_view name) { return package.version && package.version->spec.package_name == name; }
 
-// Returns whether the agent is through with that slot when it starts the package of that name.
-bool is_part_of(const MachineInput& in, const Text& slot, std::string_view name, std::size_t depth = 0) {
-  const auto package = std::ranges::find_if(in.packages, [&](const Package& one) { return is_package(one, name); });
-  if (package == in.packages.end() || depth > in.packages.size()) return false;
-  return package->slot == slot || std::ranges::any_of(package->version->spec.requires_, [&](const auto& required) {
-           return is_part_of(in, slot, required.package_name, depth + 1);
+const Package* find_package(const MachineInput& in, std::string_view name) {
+  const auto found = std::ranges::find_if(in.packages, [&](const Package& one) { return is_package(one, name); });
+  return found == in.packages.end() ? nullptr : &*found;
+}
+
+// A script of a Deb or an Rpm may start it before its files are in place, and a later hook may restart it.
+bool is_started_once(const api::MachinePackageVersionSpec& kubelet) {
+  return kubelet.install &&
+         (kubelet.install->method == api::InstallMethod::file || kubelet.install->method == api::InstallMethod::archive) &&
+         !std::ranges::contains(kubelet.hooks, api::HookPoint::post_update, &api::Hook::point);
+}
+
+// The agent is through with a package's direct requirements when it starts it. Anything else could restart the kubelet again.
+bool ends_with_kubelet(const MachineInput& in, const api::HostAssignmentSpec& from) {
+  const auto& to = in.assignment->spec;
+  const auto* kubelet = find_package(in, "kubelet");
+  if (kubelet == nullptr || !is_started_once(kubelet->version->spec)) return false;
+  const auto comes_first = [&](const Text& slot) {
+    return std::ranges::any_of(kubelet->version->spec.requires_, [&](const auto& required) {
+      const auto* package = find_package(in, required.package_name);
+      return package != nullptr && package->slot == slot;
+    });
+  };
+  return from.files == to.files && from.values == to.values && from.requests == to.requests && from.cluster_info == to.cluster_info &&
+         std::ranges::equal(from.packages, to.packages, [&](const auto& a, const auto& b) {
+           return a == b || (a.name == b.name && (b.name == kubelet->slot || comes_first(b.name)));
          });
 }
 
-// Anything else could restart the kubelet again.
-bool changes_only_up_to_kubelet(const MachineInput& in, const api::HostAssignmentSpec& from) {
-  const auto& to = in.assignment->spec;
-  return from.files == to.files && from.values == to.values && from.requests == to.requests && from.cluster_info == to.cluster_info &&
-         std::ranges::equal(from.packages, to.packages, [&](const auto& a, const auto& b) {
-           return a == b || (a.name == b.name && is_part_of(in, b.name, "kubelet"));
-         });
+bool is_next(const reconcile::ObjectMeta& from, const reconcile::ObjectMeta& to) {
+  return from.uid == to.uid && to.generation <= from.generation.value_or(0) + 1;
 }
 
 }  // namespace
@@ -72,13 +87,15 @@ void KubeletLeases::note_before_update(const MachineInput& in) {
   const auto key = in.machine->metadata.key();
   const auto& status = in.machine->status;
   const bool is_settled = !status.operation && (!status.last_operation || status.last_operation->result == api::OperationResult::succeeded);
-  const auto known = befores_.find(key);
-  const bool is_unchanged =
-      known != befores_.end() && in.assignment && known->second.assignment->spec.packages == in.assignment->spec.packages;
-  if (!is_settled && !is_unchanged) return;
-  const bool gets_kubelet =
-      std::ranges::any_of(in.packages, [](const Package& one) { return is_package(one, "kubelet") && !one.replaces.empty(); });
-  if (gets_kubelet && in.assignment && in.node)
+  if (!is_settled) {
+    const auto known = befores_.find(key);
+    if (known == befores_.end()) return;
+    const auto& before = *known->second.assignment;
+    if (!in.assignment || !is_next(before.metadata, in.assignment->metadata)) return void(befores_.erase(known));
+    if (before.spec.packages != in.assignment->spec.packages) return;
+  }
+  const auto* kubelet = find_package(in, "kubelet");
+  if (kubelet != nullptr && !kubelet->replaces.empty() && in.assignment && in.node)
     befores_[key] = {in.assignment, in.node->status.node_info.kubelet_version};
   else
     befores_.erase(key);
@@ -89,9 +106,7 @@ bool KubeletLeases::has_new_kubelet_reported(const MachineInput& in) const {
   const auto& operation = in.machine->status.operation;
   if (known == befores_.end() || !in.node || !operation || operation->reboot.value_or(false)) return false;
   const auto& [before, version] = known->second;
-  const auto &from = before->metadata, &to = in.assignment->metadata;
-  return !version.empty() && in.node->status.node_info.kubelet_version != version && from.uid == to.uid &&
-         to.generation == from.generation.value_or(0) + 1 && changes_only_up_to_kubelet(in, before->spec);
+  return !version.empty() && in.node->status.node_info.kubelet_version != version && ends_with_kubelet(in, before->spec);
 }
 
 // Both reads must be younger than the agent's last report of a package, because the kubelet before the update has renewed the Lease, too.

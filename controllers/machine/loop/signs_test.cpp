@@ -175,6 +175,17 @@ TEST_CASE_METHOD(SignWorld, "another version in the Node ends an update, if noth
     package("k-3", "None");
     update("m1", "k-3", "rev3");
   }
+  SECTION("its package may start it earlier, or restart it later") {
+    const std::string method = GENERATE("Deb", "Archive");
+    const std::string hooks = method == "Deb" ? "[]" : R"([{"name":"a","point":"PostUpdate","command":["/bin/true"]}])";
+    must({.verb = Verb::create,
+          .resource = &resource_of<api::MachinePackageVersion>,
+          .body = R"({"apiVersion":"endstate.dev/v1alpha1","kind":"MachinePackageVersion","metadata":{"name":"k-3"},"spec":{)"
+                  R"("packageName":"kubelet","version":"3","disruption":"None","hooks":)" +
+                  hooks + R"(,"install":{"method":")" + method +
+                  R"(","artifacts":[{"arch":"amd64","url":"https://packages.example/k","sha256":")" + std::string(64, 'a') + R"("}]}}})"});
+    update("m1", "k-3", "rev3");
+  }
   SECTION("another package changes, too") {
     must({.verb = Verb::create,
           .resource = &resource_of<api::MachinePackageVersion>,

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/upgrade_gates.hpp"
+#include "controllers/common/image_tag.hpp"
 #include "controllers/model/etcd_versions.hpp"
 
 namespace endstate::cluster {
