@@ -1,5 +1,6 @@
 #include "src/kubectl/bootstrap/run.hpp"
 
+#include <format>
 #include <set>
 
 #include "apis/v1alpha1/machine.hpp"
@@ -184,8 +185,8 @@ class Bootstrapper {
   std::string other_endpoint() const {
     for (const auto& [host, endpoint] : probed_.endpoints)
       if (!endpoint.empty() && endpoint != request_.endpoint())
-        return host + " is a member of a cluster at " + endpoint + ", not at " + request_.endpoint() +
-               ". A meta cluster keeps the address with which it was made\n";
+        return std::format("{} is a member of a cluster at {}, not at {}. A meta cluster keeps the address with which it was made\n", host,
+                           endpoint, request_.endpoint());
     return {};
   }
 
