@@ -21,9 +21,11 @@ struct Pilot : MetaCluster {
   const api::EtcdStatus& etcd() const { return *cluster.status.control_plane.etcd; }
   std::int64_t pods() const { return replicas_in(facts.workloads.at("hz-a-etcd")); }
   json pod_spec(const std::string& workload) const { return json::parse(facts.workloads.at(workload).spec.raw.view())["template"]["spec"]; }
-  std::string unready_pods_may_go() const {
-    const auto* budget = find_child(facts, reconcile::kind_of<reconcile::PodDisruptionBudget>, "hz-a-etcd");
-    return json::parse(budget->spec.raw.view()).value("unhealthyPodEvictionPolicy", "");
+  // Returns the pods that the PodDisruptionBudget leaves out.
+  json unprotected() const {
+    const auto spec = json::parse(find_child(facts, reconcile::kind_of<reconcile::PodDisruptionBudget>, "hz-a-etcd")->spec.raw.view());
+    CHECK_FALSE(spec.contains("unhealthyPodEvictionPolicy"));
+    return spec.flatten().contains("/selector/matchExpressions/0/key") ? spec["selector"]["matchExpressions"][0]["values"] : json::array();
   }
   // New pods that find a node report that they have no data, and the first member stays ready.
   void play(int rounds = 12) {
@@ -55,14 +57,14 @@ TEST_CASE("the first member knows the new ones before their pods exist, and they
   m.play();
   CHECK(m.pods() == 3);
   CHECK((m.etcd().replicas == 1 && !m.etcd().joining));
-  CHECK(m.unready_pods_may_go() == "IfHealthyBudget");
+  CHECK(m.unprotected().empty());
   CHECK(m.is("Reconciling", ConditionStatus::true_));
   m.nodes = 3;
   m.play(3);
   CHECK((m.etcd().replicas == 3 && m.etcd().joining == 2));
   CHECK(m.is("Ready", ConditionStatus::true_));
   CHECK(m.is("Stalled", ConditionStatus::false_));
-  CHECK(m.unready_pods_may_go() == "AlwaysAllow");
+  CHECK(m.unprotected() == json::array({"hz-a-etcd-1", "hz-a-etcd-2"}));
   CHECK(m.pod_spec("hz-a-apiserver")["hostAliases"].size() == 1);
   CHECK(m.operations == std::vector<std::string>(2, std::string(api::operation::control_plane_update)));
 
