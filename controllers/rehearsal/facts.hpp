@@ -21,4 +21,6 @@ struct RehearsalFacts {
   std::string refused{};                                     // why the API server didn't create a Job in the last pass
 };
 
+reconcile::Result<std::string> etcd_tag_in(const reconcile::Result<std::string>& kubeadm_config);
+
 }  // namespace endstate::rehearsal

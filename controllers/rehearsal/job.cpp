@@ -3,6 +3,7 @@
 #include "controllers/backup/copy.hpp"
 #include "controllers/backup/jobs.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
+#include "controllers/common/image_tag.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 
@@ -34,10 +35,11 @@ std::vector<std::string> words_in(const nlohmann::json& container) {
   return out;
 }
 
-std::string with_tag(std::string image, const std::string& tag) {
-  image.erase(std::min(image.find('@'), image.size()));
-  if (const auto colon = image.rfind(':'); colon != std::string::npos && image.find('/', colon) == std::string::npos) image.erase(colon);
-  return image + ":" + tag;
+std::string with_tag(std::string_view image, const std::string& tag) {
+  const auto former = cluster::tag_of_image(image);
+  image = image.substr(0, image.find('@'));
+  image.remove_suffix(former.empty() ? 0 : former.size() + 1);
+  return std::string(image) + ":" + tag;
 }
 
 }  // namespace

@@ -38,7 +38,9 @@ std::string cause_in(std::string_view said) {
 }
 
 // The copy keeps the members' present etcd, so kubeadm's step is checked here.
-std::string why_etcd_stays(const NextVersion& next, std::string version) {
+std::string why_etcd_stays(const NextVersion& next, const reconcile::Result<std::string>& configured) {
+  if (!configured) return "etcd's next version isn't known: " + configured.error().message;
+  auto version = *configured;
   if (const auto kubernetes = cluster::minor_of(next.kubernetes); kubernetes && version.empty())
     version = cluster::etcd_of_kubeadm(*kubernetes);
   const auto& etcd = next.programs.at("etcd");
@@ -107,11 +109,9 @@ class RehearsalPlanner {
     const auto next = type == v1alpha1::ControlPlaneType::hosted ? next_of_hosted(cluster_, facts_, rehearsal.version.str())
                                                                  : next_of_members(*own_.members, rehearsal.version.str());
     if (!next) return end(RehearsalResult::failed, next.error().message);
-    if (const auto why = type == v1alpha1::ControlPlaneType::machines ? why_etcd_stays(*next, own_.etcd_tag->value_or("")) : "";
-        !why.empty())
+    if (const auto why = type == v1alpha1::ControlPlaneType::machines ? why_etcd_stays(*next, *own_.etcd_tag) : ""; !why.empty())
       return end(RehearsalResult::failed,
-                 why + ". kubeadm takes etcd's version from etcd.local.imageTag in the ConfigMap kube-system/kubeadm-config" +
-                     (*own_.etcd_tag ? "" : ", which can't be read: " + own_.etcd_tag->error().message));
+                 why + ". kubeadm takes etcd's version from etcd.local.imageTag in the ConfigMap kube-system/kubeadm-config");
     plan_.actions.push_back(cluster::create_job(rehearsal_job(cluster_, own_.options, facts_.backups, *next), "an upgrade is rehearsed"));
   }
 

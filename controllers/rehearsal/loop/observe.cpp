@@ -1,31 +1,13 @@
 #include "controllers/rehearsal/loop/observe.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include "controllers/backup/loop/loop.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/rehearsal/plan.hpp"
-#include "reconcile/json/untrusted.hpp"
-#include "reconcile/parse/decode.hpp"
-#include "reconcile/parse/yaml.hpp"
 
 namespace endstate::rehearsal {
 namespace {
 
 constexpr std::chrono::seconds members_age{30};
-
-reconcile::Result<std::string> etcd_tag_in(const reconcile::Result<std::string>& kubeadm_config) {
-  constexpr int deepest_configuration = 16;
-  if (!kubeadm_config) return kubeadm_config;
-  reconcile::Pool pool;
-  const auto map = reconcile::decode<reconcile::ConfigMap>(*kubeadm_config, pool);
-  if (!map) return reconcile::fail(map.error());
-  auto text = reconcile::yaml_to_json(map->data.get("ClusterConfiguration"));
-  if (!text) return text;
-  const auto all = reconcile::parse_untrusted(*text, deepest_configuration);
-  const nlohmann::json::json_pointer local("/etcd/local");
-  return all.contains(local) ? reconcile::text_at(all[local], "imageTag") : "";
-}
 
 void read_jobs(const reconcile::Snapshot& given, const v1alpha1::Cluster& cluster, RehearsalFacts& out) {
   out.are_known = is_fresh<reconcile::Job, reconcile::Pod, v1alpha1::BackupTarget>(given.view);
