@@ -26,6 +26,10 @@ bool shows_same_work(const api::HostAssignment& a, const api::HostAssignment& b)
   return a.metadata.uid == b.metadata.uid && a.metadata.generation == b.metadata.generation && a.status.packages == b.status.packages;
 }
 
+bool has_ended_its_work(const api::MachineStatus& status) {
+  return !status.operation && (!status.last_operation || status.last_operation->result == api::OperationResult::succeeded);
+}
+
 bool is_package(const Package& package, std::string_view name) { return package.version && package.version->spec.package_name == name; }
 
 const Package* find_package(const MachineInput& in, std::string_view name) {
@@ -86,7 +90,7 @@ void KubeletLeases::read_beside_silent_agent(const reconcile::Snapshot& s, Machi
 void KubeletLeases::note_before_update(const MachineInput& in) {
   const auto key = in.machine->metadata.key();
   const auto& status = in.machine->status;
-  const bool is_settled = !status.operation && (!status.last_operation || status.last_operation->result == api::OperationResult::succeeded);
+  const bool is_settled = has_ended_its_work(status);
   if (!is_settled) {
     const auto known = befores_.find(key);
     if (known == befores_.end()) return;
@@ -113,8 +117,7 @@ bool KubeletLeases::has_new_kubelet_reported(const MachineInput& in) const {
 void KubeletLeases::read_after_update(const reconcile::Snapshot& s, MachineInput& in) {
   const auto key = in.machine->metadata.key();
   const auto& status = in.machine->status;
-  if (!in.assignment ||
-      (!status.operation && (!status.last_operation || status.last_operation->result == api::OperationResult::succeeded))) {
+  if (!in.assignment || has_ended_its_work(status)) {
     hearings_.erase(key);
     return;
   }
