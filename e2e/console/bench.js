@@ -40,7 +40,7 @@ for (let i = 0; i < 7; i++) {
     '/apis/endstate.dev/v1alpha1/machines?resourceVersion=0',
   );
   const status = timed(`${process.env.BUILD_BIN}/kubectl-endstate`, 'status');
-  if (!list.stdout.includes('workers-00000') || !status.stdout.includes('No operator leads'))
+  if (!list.stdout.includes('workers-00000') || !/No operator leads.*A rack is down: 40 of/s.test(status.stdout))
     throw new Error(`status says: ${status.stdout}`);
   listed.push(list.time);
   answered.push(status.time);

@@ -46,9 +46,11 @@ async function addMachine(i, count, owner) {
   const [host, idc, rack] = [`host-${i}`, `idc-${'abc'[Math.floor((number * 120) / count)]}`, `rack-${number}`];
   const address = `10.0.${i >> 8}.${i % 256}`;
   const hardware = {idc, rack, vendor: 'Simulated', model: 'S2', serialNumber: `SIM${i}`};
-  const {uid} = JSON.parse(
-    await create('Host', {name: host}, {address, hardware}, {phase: 'Ready', agent: {kernelVersion: '6.12.38', version: '0.1.0'}}),
-  ).metadata;
+  const isDead = number === 17;
+  const consumerRef = {kind: 'Machine', namespace: 'default', name: nameOf(i), uid: owner.uid};
+  const status = {phase: 'Ready', agent: {kernelVersion: '6.12.38', version: '0.1.0'}, problem: isDead ? 'AgentSilent' : undefined};
+  const {uid} = JSON.parse(await create('Host', {name: host}, {address, hardware, consumerRef}, status)).metadata;
+  const silence = {type: 'AgentAlive', status: 'Unknown', reason: 'AgentSilent', source: 'Agent', since: '2026-01-01T00:00:00Z'};
   await create(
     'Machine',
     {name: nameOf(i), ownerReferences: [owner], labels: {'endstate.dev/set-name': 'workers'}},
@@ -64,7 +66,8 @@ async function addMachine(i, count, owner) {
         {type: 'InternalIP', address},
         {type: 'Hostname', address: host},
       ],
-      conditions: types.map((type) => condition(type, number !== 17)),
+      conditions: types.map((type) => condition(type, !isDead)),
+      signs: isDead ? [silence] : undefined,
       packages: Object.entries(versions).map(([name, version]) => ({
         name,
         state: 'Ready',

@@ -151,7 +151,8 @@ void set_request(Transfer& t, const CurlEnvOptions& options) {
   header("User-Agent: " + options.user_agent + (comment.empty() ? "" : " (" + comment + ")"));
   header("Expect:");  // don't wait for a 100 Continue
   if (t.connection) {
-    header("Accept: application/json");
+    const bool wants_table = t.call.query.contains("includeObject=");  // that option is of nothing else
+    header(wants_table ? "Accept: application/json;as=Table;v=v1;g=meta.k8s.io" : "Accept: application/json");
     const ServerEndpoint& e = t.connection->endpoint;
     if (t.connect_to) header("Host: " + bracketed(e.host) + ":" + e.port);
     const Impersonation& as = t.connection->credentials.as;  // as client-go's transport/round_trippers.go sends it

@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/problems.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/client/leader_watch.hpp"
+#include "src/kubectl/commands/machine_rows.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/text/problems.hpp"
 
@@ -17,7 +18,7 @@ class StatusReader {
  public:
   StatusReader(const Session& s, bool is_everywhere) : s_(s), is_everywhere_(is_everywhere) {}
 
-  // The two long lists come at the same time.
+  // The two long lists come at the same time. Machines that are known to be well are left out.
   Result<FleetRecords> read() {
     auto hosts = std::async(std::launch::async, [this] { return list<v1alpha1::Host>(*s_.client.for_other_thread()); });
     FleetRecords out;
@@ -30,9 +31,11 @@ class StatusReader {
       if (!error) error = listed.error();
     };
     out.each([&]<class T>(std::vector<Ref<T>>& into) {
-      if (!error && !std::is_same_v<T, v1alpha1::Host>) take(into, list<T>(s_.client));
+      if (!error && !std::is_same_v<T, v1alpha1::Host> && !std::is_same_v<T, v1alpha1::Machine>) take(into, list<T>(s_.client));
     });
+    const auto rows = table_of_machines();
     take(out.hosts, hosts.get());
+    if (!error) take(out.machines, suspect_machines(rows, out.hosts));
     if (error) return reconcile::fail(*error);
     if (lacks_namespaces_) unread.emplace_back("other namespaces");
     return out;
@@ -49,16 +52,46 @@ class StatusReader {
   }
 
   std::vector<std::string> unread;
+  std::multiset<std::string> clusters_of_machines;  // also of those that are left out
 
  private:
+  Result<std::vector<MachineRow>> table_of_machines() {
+    const auto& kind = reconcile::resource_of<v1alpha1::Machine>;
+    const auto table = s_.client.send({.query = "resourceVersion=0&includeObject=None",
+                                       .path = std::format("/apis/{}/{}/{}{}", kind.group, kind.version,
+                                                           is_everywhere_ ? "" : "namespaces/" + s_.name_space + "/", kind.plural)});
+    return table ? machine_rows(*table) : reconcile::fail(table.error());
+  }
+
+  Result<std::vector<Ref<v1alpha1::Machine>>> suspect_machines(const Result<std::vector<MachineRow>>& rows,
+                                                               const std::vector<Ref<v1alpha1::Host>>& hosts) {
+    constexpr std::size_t listed_in_time_of_one = 25;
+    const auto suspects = rows ? suspects_among(*rows, hosts) : std::set<std::string>();
+    if (!rows || suspects.size() * listed_in_time_of_one >= rows->size()) {
+      auto all = list<v1alpha1::Machine>(s_.client);
+      if (all)
+        for (const auto& machine : *all) clusters_of_machines.insert(machine->spec.cluster_name.str());
+      return all;
+    }
+    for (const auto& row : *rows) clusters_of_machines.insert(row.cluster);
+    std::vector<Ref<v1alpha1::Machine>> out;
+    for (const auto& name : suspects) {
+      auto named = list<v1alpha1::Machine>(s_.client, "&fieldSelector=metadata.name%3D" + name);
+      if (!named) return named;
+      out.append_range(*named);
+    }
+    return out;
+  }
+
   // From the API server's cache, which is much faster than etcd.
   template <class T>
-  Result<std::vector<Ref<T>>> list(Client& client) {
+  Result<std::vector<Ref<T>>> list(Client& client, const std::string& selector = {}) {
+    const auto query = "resourceVersion=0" + selector;
     constexpr bool is_namespaced = reconcile::resource_of<T>.namespaced;
-    auto all = client.list<T>(is_everywhere_ || !is_namespaced ? "" : s_.name_space, "resourceVersion=0");
+    auto all = client.list<T>(is_everywhere_ || !is_namespaced ? "" : s_.name_space, query);
     const bool may_read_own = is_namespaced && is_everywhere_ && !all && all.error().code == reconcile::Code::forbidden;
     if (may_read_own) lacks_namespaces_ = true;
-    return may_read_own ? client.list<T>(s_.name_space, "resourceVersion=0") : all;
+    return may_read_own ? client.list<T>(s_.name_space, query) : all;
   }
 
   const Session& s_;
@@ -90,7 +123,7 @@ int run_status(const Session& s, const StatusArgs& args, bool is_everywhere) {
     if (!cluster) return s.fail(cluster.error());
     std::erase_if(problems, [&](const FleetProblem& p) { return !bears_on(p, **cluster, *records); });
     records->clusters = {*cluster};
-    std::erase_if(records->machines, [&](const auto& m) { return m->spec.cluster_name != args.cluster; });
+    std::erase_if(reader.clusters_of_machines, [&](const auto& name) { return name != args.cluster; });
   }
   if (args.output == "json")
     s.out << R"({"problems":)" << reconcile::encode(problems) << R"(,"unread":)" << nlohmann::json(reader.unread).dump() << "}\n";
@@ -98,7 +131,7 @@ int run_status(const Session& s, const StatusArgs& args, bool is_everywhere) {
     s.out << "It isn't known whether anything is wrong. What you may read shows no problem.\n";
   else if (problems.empty())
     s.out << "Nothing is wrong in " << counted(std::ssize(records->clusters), "cluster") << " with "
-          << counted(std::ssize(records->machines), "machine") << ".\n";
+          << counted(std::ssize(reader.clusters_of_machines), "machine") << ".\n";
   else
     s.out << problems_text(problems, s.client.now());
   for (const auto& what : reader.unread) s.err << "note: not known, because you may not read it: " << what << "\n";

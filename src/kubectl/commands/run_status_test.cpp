@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "src/kubectl/client/testing.hpp"
+#include "src/kubectl/commands/machine_rows.hpp"
 #include "src/kubectl/commands/run.hpp"
 
 namespace {
@@ -26,4 +27,24 @@ TEST_CASE("status says that nothing is wrong only if it has read everything", "[
   CHECK_THAT(status_while("/endstate-operator", 403), StartsWith("4 It isn't known") && Contains("whether an operator leads"));
   CHECK_THAT(status_while("/endstate-operator", 404), StartsWith("1 Critical: No operator leads"));
   CHECK_THAT(status_while(GENERATE("/endstate-operator", "/machines"), 400), StartsWith("5 kubectl-endstate: "));
+}
+
+TEST_CASE("status leaves out only Machines that a well Host vouches for", "[kubectl]") {
+  using namespace endstate;
+  const auto rows = kubectl::machine_rows(R"({"columnDefinitions":[{"name":"Name"},{"name":"Cluster"},{"name":"Host"},{"name":"Signs"}],
+    "rows":[{"cells":["well","c","h0",null]}, {"cells":["ill","c","h1","NodeReady"]}, {"cells":["told","c","h2",null]},
+            {"cells":["hostless","c",null,null]}, {"cells":["twice","c","h3",null]}, {"cells":["twice","d","h3",null]},
+            {"cells":["broken","c","h4",null]}, {"cells":["unlisted","c","h5",null]}]})");
+  REQUIRE(rows);
+  std::vector<reconcile::Ref<v1alpha1::Host>> hosts;
+  for (const std::string machine : {"well", "ill", "told", "twice", "broken"}) {
+    auto host = std::make_shared<v1alpha1::Host>();
+    host->metadata.name = std::format("h{}", hosts.size());
+    host->spec.consumer_ref.emplace().name = machine;
+    if (machine == "told") host->status.problem = "ClusterInfoRefused";
+    if (machine == "broken") host->status.conditions.push_back({.type = "HardwareFailed", .status = reconcile::ConditionStatus::true_});
+    hosts.push_back(host);
+  }
+  CHECK(kubectl::suspects_among(*rows, hosts) == std::set<std::string>{"broken", "hostless", "ill", "told", "twice", "unlisted"});
+  CHECK_FALSE(kubectl::machine_rows(R"({"items":[]})"));
 }
