@@ -13,7 +13,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
 build=build/release
-clean=64b5c3b2
+clean=d1f394b3
 cache=$(tidy_cache)
 mkdir -p "$cache"
 
