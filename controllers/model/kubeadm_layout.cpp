@@ -1,16 +1,16 @@
 #include "controllers/model/kubeadm_layout.hpp"
 
 #include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/kubeadm_node.hpp"
 
 namespace endstate {
 namespace {
 
-std::string_view program_folders(const v1alpha1::MachinePackageVersion& settings) {
-  constexpr std::string_view begin = "PATH='";
+std::string program_folders(const v1alpha1::MachinePackageVersion& settings) {
   for (const auto& file : settings.spec.files) {
-    const auto text = file.content.view();
-    const auto end = text.rfind(usual_program_folders, text.find('\n'));
-    if (text.starts_with(begin) && end != std::string_view::npos) return text.substr(begin.size(), end - begin.size());
+    if (file.path != v1alpha1::kubeadm::settings_file) continue;
+    const auto path = v1alpha1::kubeadm::settings_in(file.content.view()).path;
+    if (path.ends_with(usual_program_folders)) return path.substr(0, path.size() - usual_program_folders.size());
   }
   return {};
 }
@@ -37,7 +37,7 @@ v1alpha1::MachinePackageVersionSpec fitted_to_node(const v1alpha1::MachinePackag
                                                    const v1alpha1::MachinePackageVersion* settings) {
   auto spec = package.spec;
   const auto name = spec.package_name.str();
-  const auto folders = settings != nullptr ? program_folders(*settings) : std::string_view();
+  const auto folders = settings != nullptr ? program_folders(*settings) : std::string();
   if (folders.empty() || !package.metadata.labels.has(v1alpha1::kubeadm::layout_label) || (name != "kubeadm" && name != "kubelet") ||
       !spec.install || spec.install->path != "/usr/bin/" + name)
     return spec;

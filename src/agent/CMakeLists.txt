@@ -1,7 +1,15 @@
-set(folders . converge etcd health state host identity packages services types)
+folder_sources(files kubeadm)
+add_library(endstate_kubeadm_steps STATIC ${files})
+target_link_libraries(endstate_kubeadm_steps PUBLIC endstate_apis reconcile endstate_common nlohmann_json::nlohmann_json)
+unit_test(member_tests FOLDERS kubeadm LINK endstate_kubeadm_steps PkgConfig::HTTPLIB)
+if(TARGET member_tests)
+  target_compile_definitions(member_tests PRIVATE ETCD_FOLDER="${CMAKE_SOURCE_DIR}/.cache/kubernetes/bin")
+endif()
+
+set(folders . converge health state host identity packages services types)
 folder_sources(files ${folders})
 add_library(endstate_agent_parts STATIC ${files})
-target_link_libraries(endstate_agent_parts PUBLIC endstate_apis reconcile endstate_common
+target_link_libraries(endstate_agent_parts PUBLIC endstate_kubeadm_steps endstate_apis reconcile endstate_common
   PRIVATE PkgConfig::CURL PkgConfig::SYSTEMD OpenSSL::Crypto CLI11::CLI11)
 target_compile_definitions(endstate_agent_parts PRIVATE OPENSSL_NO_FILENAMES)  # as for endstate_loops
 program(endstate-agent endstate_agent_parts)
@@ -41,4 +49,4 @@ if(TARGET catch_main)
   test_options(systemd_tests)
 endif()
 
-optimize(-Og endstate_agent_parts endstate-agent)
+optimize(-Og endstate_kubeadm_steps endstate_agent_parts endstate-agent)

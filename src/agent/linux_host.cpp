@@ -115,7 +115,9 @@ class LinuxHost final : public HostSystem {
     std::error_code error;
     auto path = std::filesystem::read_symlink("/proc/self/exe", error);
     if (error) return fail(file_error(error.value(), "read", "/proc/self/exe"));
-    return path.string();
+    auto own = path.string();
+    if (constexpr std::string_view replaced = " (deleted)"; own.ends_with(replaced)) own.resize(own.size() - replaced.size());
+    return own;
   }
   Result<std::string> sha256(const std::string& path) override {
     auto file = tree_.open_file(path);
@@ -186,7 +188,6 @@ class LinuxHost final : public HostSystem {
   Result<HostCommand> with_own_program(HostCommand hook) {
     auto own = program();
     if (!own) return fail(own.error());
-    if (constexpr std::string_view replaced = " (deleted)"; own->ends_with(replaced)) own->resize(own->size() - replaced.size());
     hook.environment.push_back("ENDSTATE_AGENT=" + *own);
     if (!hook.guards_rm) return hook;
     const std::string folder = "/run/endstate-hooks";  // in memory, so also on a full disk

@@ -6,11 +6,11 @@
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl_env.hpp"
 #include "src/agent/enrol_command.hpp"
-#include "src/agent/etcd/command.hpp"
 #include "src/agent/health/crashes.hpp"
 #include "src/agent/host/file_watch.hpp"
 #include "src/agent/identity/enrolling.hpp"
 #include "src/agent/identity/enrolment.hpp"
+#include "src/agent/kubeadm/command.hpp"
 #include "src/agent/linux_host.hpp"
 #include "src/agent/lone_commands.hpp"
 #include "src/agent/options.hpp"
@@ -185,7 +185,8 @@ int run(const AgentCommandLine& options, bool& begins_again) {
     log(reconcile::Level::warning, "an option in the file of --config is not known to this version of the agent, and is ignored",
         {{"option", name}});
   if (!options.enrol.empty()) return enrol_command(options, log);
-  if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
+  if (!options.kubeadm_step.empty()) return kubeadm::step_command(options.kubeadm_step);
+  if (!options.leave_etcd.empty()) return kubeadm::leave_etcd_command(options.leave_etcd);
   if (!options.remove.paths.empty() || !options.remove.folders.empty()) return remove_command(options.remove);
   if (options.prints_health) return health_command(options);
   if (options.checks_modules) return modules_command(options);

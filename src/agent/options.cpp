@@ -63,8 +63,11 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   app.add_flag("--health", c.prints_health, "Prints the hardware faults and hung tasks of this host, and exits: with 1 if there is any")
       ->configurable(false);
   app.add_flag("--check-modules", c.checks_modules, "Exits with 1 if the kernel lacks a module that each node needs")->configurable(false);
+  app.add_option("--kubeadm", c.kubeadm_step, "For hooks and restores: STEP [ARGUMENT]. Runs that step of a node of kubeadm, and exits")
+      ->expected(1, 2)
+      ->configurable(false);
   app.add_option("--leave-etcd", c.leave_etcd,
-                 "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
+                 "For the hooks of older packages: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
       ->expected(3);
   app.add_option("--remove", c.remove.paths,
                  "For hooks: deletes these files and folders, and exits. It follows no link and enters no mount")
@@ -142,6 +145,7 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
     return wrong_usage(app, "--unmount needs --remove or --empty");
   if (c.root != "/" && !(c.remove.paths.empty() && c.remove.folders.empty()))
     return wrong_usage(app, "--remove and --empty take whole paths, and no --root");
+  if (c.root != "/" && !c.kubeadm_step.empty()) return wrong_usage(app, "--kubeadm takes no --root");
   if (uid.empty() != c.kubeconfig.empty()) return wrong_usage(app, "--kubeconfig and --host-uid go together; without both the host enrols");
   if (!c.kubeconfig.empty() && !c.enrol.empty()) return wrong_usage(app, "--enrol is for a host without --kubeconfig");
   return c;

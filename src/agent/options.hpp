@@ -18,10 +18,10 @@ struct AgentCommandLine {
   std::string seed;                 // file with the spec of a HostAssignment: install it and exit
   bool prints_health = false;       // print the hardware faults and exit
   bool checks_modules = false;
-  std::string reset;                    // "remove" or "keep": do that with all packages and exit
-  std::vector<std::string> leave_etcd;  // the three arguments of etcd/command.hpp: do that and exit
-  RemoveArguments remove;               // if it names anything: delete that and exit
-  bool check_server = false;            // with `enrol`: only check that its API server answers
+  std::string reset;                                  // "remove" or "keep": do that with all packages and exit
+  std::vector<std::string> kubeadm_step, leave_etcd;  // the arguments of kubeadm/command.hpp: do that and exit
+  RemoveArguments remove;                             // if it names anything: delete that and exit
+  bool check_server = false;                          // with `enrol`: only check that its API server answers
   std::chrono::seconds enrol_timeout{300};
   std::chrono::seconds certificate_life{v1alpha1::enrolment::certificate_life};
   AgentOptions agent;

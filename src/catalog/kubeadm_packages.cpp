@@ -1,5 +1,6 @@
 #include "src/catalog/kubeadm_packages.hpp"
 
+#include "apis/v1alpha1/kubeadm_node.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
@@ -32,12 +33,18 @@ Json program_notes(const KubeadmProgram& program, const std::string& source) {
   return {{v1alpha1::annotation::program, program.path}, {v1alpha1::annotation::catalog_source, source}};
 }
 
-std::string member_lines(const MemberSettings& member) {
-  auto taints = member.taints;
-  taints.push_back({{"key", v1alpha1::taint::not_ready}, {"effect", v1alpha1::taint::no_schedule}});
-  return sh_assignment("endpoint", member.endpoint) + sh_assignment("port", member.port) + sh_assignment("name", "${endstate.nodeName}") +
-         sh_assignment("address", "${endstate.nodeIP}") + sh_assignment("taints", taints.dump()) +
-         sh_assignment("shared", member.shared_address);
+std::string settings_text(const KubeadmSettings& settings) {
+  v1alpha1::kubeadm::NodeSettings node{join_with(settings.folders, ":").append(usual_program_folders), settings.ignored_checks};
+  if (const auto& member = settings.member) {
+    auto taints = member->taints;
+    taints.push_back({{"key", v1alpha1::taint::not_ready}, {"effect", v1alpha1::taint::no_schedule}});
+    node.endpoint = member->endpoint, node.port = member->port, node.shared_address = member->shared_address;
+    node.name = "${endstate.nodeName}", node.address = "${endstate.nodeIP}", node.taints = taints.dump();
+  }
+  std::string out;
+  for (const auto& setting : v1alpha1::kubeadm::setting_names)
+    if (settings.member || !setting.is_of_member) out += sh_assignment(setting.name, node.*setting.value);
+  return out;
 }
 
 }  // namespace
@@ -77,17 +84,12 @@ Json found_runtime(const std::string& name, const std::string& version) {
 
 Json kubeadm_settings(const KubeadmSettings& settings) {
   auto spec = kubeadm_template(of_settings, {});
-  auto lines = sh_assignment("PATH", join_with(settings.folders, ":") + std::string(usual_program_folders)) +
-               sh_assignment("ignored", settings.ignored_checks);
-  if (settings.member)
-    lines += member_lines(*settings.member);
-  else
-    spec.erase("service");
-  spec["files"].push_back(given_file("settings", lines));
+  if (!settings.member) spec.erase("service");
+  spec["files"].push_back(given_file("settings", settings_text(settings)));
   for (const auto& [name, content] : settings.patches) spec["files"].push_back(given_file("patches/" + name, content));
   if (settings.member && !settings.member->keys_secret.empty())
     spec["files"].push_back(
-        {{"path", "/etc/endstate/kubeadm/keys"}, {"secretRef", {{"name", settings.member->keys_secret}, {"key", "keys"}}}});
+        {{"path", v1alpha1::kubeadm::keys_file}, {"secretRef", {{"name", settings.member->keys_secret}, {"key", "keys"}}}});
   return kubeadm_package(spec);
 }
 

@@ -33,8 +33,7 @@ set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/age
 list(TRANSFORM business PREPEND ${manifests}/)
 embed(business.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::business_manifest ${business})
 embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/inspect.sh)
-embed(restore_member.cpp src/kubectl/restore/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/restore/restore.sh)
-embed(revive_member.cpp src/kubectl/restore/embedded.hpp endstate::kubectl::revive_source ${CMAKE_CURRENT_SOURCE_DIR}/restore/revive.sh)
+embed(restore_step.cpp src/kubectl/restore/embedded.hpp endstate::kubectl::restore_step_source ${CMAKE_CURRENT_SOURCE_DIR}/restore/step.sh)
 set(embedded src/kubectl/bootstrap/embedded.hpp)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
 embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
@@ -43,7 +42,7 @@ embed(bootstrap_admission.cpp ${embedded} endstate::kubectl::bootstrap_admission
 embed(bootstrap_rights.cpp ${embedded} endstate::kubectl::bootstrap_addon_rights_yaml ${manifests}/bootstrap/addon-rights.yaml)
 embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml ${manifests}/rbac/namespace.yaml)
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
-add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
+add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_step.cpp} ${seed.cpp}
   ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_rights.cpp}
   ${system_namespace.cpp} ${reset.cpp})
 set(ground_folders adopt bootstrap maintenance reset support export delete servers)

@@ -38,7 +38,7 @@ struct HookedHost : Machine {
   HookedHost() {
     units->answer = [this](const HostCommand& command) {
       const auto& name = command.argv.front();
-      if (name == "/bin/sh") return Ended{};  // member_data.cpp
+      if (name == program) return Ended{};  // member_data.cpp
       ran.push_back(name);
       had_file = has("/etc/app");
       return Ended{.code = failing.contains(name) ? 1 : 0, .output = output};

@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/kubeadm.hpp"
+#include "src/agent/kubeadm/static_pod.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -10,28 +11,14 @@ namespace {
 constexpr std::chrono::seconds member_period{5}, member_timeout{4};
 constexpr std::size_t longest_manifest = 1 << 20;
 
-// Returns the first value of a flag in a static pod's manifest.
-std::string flag_in(const std::string& manifest, const std::string& name, const char* otherwise) {
-  const auto at = manifest.find("- " + name + "=");
-  if (at == std::string::npos) return otherwise;
-  const auto begin = at + name.size() + 3;
-  return manifest.substr(begin, manifest.find_first_of(",\r\n", begin) - begin);
-}
-
-std::string api_server_url(const std::string& manifest) {
-  auto address = flag_in(manifest, "--bind-address", "127.0.0.1");
-  if (address == "0.0.0.0" || address == "::") address = "127.0.0.1";
-  if (address.find(':') != std::string::npos) address = "[" + address + "]";
-  return "https://" + address + ":" + flag_in(manifest, "--secure-port", "6443") + "/readyz";
-}
-
 }  // namespace
 
 std::string MemberWatch::trouble(const std::string& etcd_manifest) {
-  const auto etcd = host_.http_status(flag_in(etcd_manifest, "--listen-metrics-urls", "http://127.0.0.1:2381") + "/health", member_timeout);
+  const auto metrics = kubeadm::StaticPod(etcd_manifest).first_of("listen-metrics-urls", "http://127.0.0.1:2381");
+  const auto etcd = host_.http_status(metrics + "/health", member_timeout);
   if (!etcd || *etcd != 200) return etcd ? "etcd says that it isn't healthy" : "etcd doesn't answer";
   const auto manifest = host_.read("/etc/kubernetes/manifests/kube-apiserver.yaml", longest_manifest);
-  const auto server = host_.http_status(api_server_url(manifest.value_or("")), member_timeout);
+  const auto server = host_.http_status(local_url_of(kubeadm::StaticPod(manifest.value_or(""))) + "/readyz", member_timeout);
   if (!server) return "the API server doesn't answer";
   return *server < 500 ? "" : "the API server isn't ready";  // it may refuse anonymous requests
 }

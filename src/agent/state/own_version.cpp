@@ -66,7 +66,8 @@ std::string root_of(char** argv) {
 // watchdog.
 bool is_command(char** argv) {
   for (char** a = argv; a[0] != nullptr; ++a)
-    for (const std::string_view flag : {"--enrol", "--leave-etcd", "--reset", "--remove", "--empty", "--help", "-h", "--version"})
+    for (const std::string_view flag :
+         {"--enrol", "--kubeadm", "--leave-etcd", "--reset", "--remove", "--empty", "--help", "-h", "--version"})
       if (std::string_view(a[0]) == flag || std::string_view(a[0]).starts_with(std::string(flag) + "=")) return true;
   return false;
 }

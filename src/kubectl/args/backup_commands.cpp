@@ -150,7 +150,7 @@ void add_restore_cluster(CLI::App& parent, const CommandTools& tools) {
   finish_command(app, flags, tools, true, [app](RestoreClusterArgs& args) -> std::string {
     if (args.cluster.empty() || args.backup.empty() == args.snapshot.empty())
       return "name a cluster and one source: restore cluster NAME --backup NAME, or --snapshot NAME";
-    return args.onto.empty() ? "" : finish_ssh_options(*app, args.ssh);
+    return args.by_ssh ? finish_ssh_options(*app, args.ssh) : "";
   });
 }
 

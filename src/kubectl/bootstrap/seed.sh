@@ -18,8 +18,8 @@ probe() {
   ! is_seed || echo yes | fact seed
   uname -m | fact machine
   find /var/lib/endstate-images -name '*.tar' 2>/dev/null | fact images
-  sed -n "s/^endpoint='\(.*\)'/\1/p" /etc/endstate/kubeadm/settings 2>/dev/null | fact endpoint
-  if grep -qsxF "endpoint='$endpoint'" /etc/endstate/kubeadm/settings && [ -f "$kube"/admin.conf ] && [ ! -f $state/joining ]; then
+  meta_endpoint | fact endpoint
+  if [ "$(meta_endpoint)" = "$endpoint" ] && [ -f "$kube"/admin.conf ] && [ ! -f $state/joining ]; then
     fact admin <"$kube"/admin.conf
     inspect_keys
   fi

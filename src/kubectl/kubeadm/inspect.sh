@@ -13,6 +13,7 @@ aside=$kube/endstate-restore # has the manifests while a restore is under way
 fact() { printf 'fact %s %s\n' "$1" "$(base64 | tr -d '\n')"; }
 manifest() { cat "$kube/manifests/$1.yaml" 2>/dev/null || cat "$aside/$1.yaml" 2>/dev/null; }
 etcd_flag() { manifest etcd | sed -n "s/.*- --$1=//p"; }
+meta_endpoint() { sed -n "s/^endpoint='\(.*\)'/\1/p" /etc/endstate/kubeadm/settings 2>/dev/null; }
 
 inspect_kubelet() {
   pid=$(systemctl show -p MainPID --value kubelet.service)

@@ -1,12 +1,12 @@
 #include "src/kubectl/objects/member_keys.hpp"
 
 #include "reconcile/tls/base64.hpp"
+#include "src/common/shared_files.hpp"
 
 namespace endstate::kubectl {
 
 MemberKeys::MemberKeys(std::string_view lines) : lines_(lines) {
-  for (const auto& line : split_at(lines, '\n'))
-    if (const auto words = split_at(line, ' '); words.size() == 3) files_[words[1]] = reconcile::from_base64(words[2]).value_or("");
+  for (auto& file : shared_files_in(lines)) files_[file.path] = std::move(file.content);
 }
 
 MemberKeys MemberKeys::of_secret(const Json& secret) {

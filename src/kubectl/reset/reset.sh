@@ -68,7 +68,7 @@ look() {
     [ ! -f "$kube"/admin.conf ] || fact admin <"$kube"/admin.conf
     [ ! -f "$kube"/kubelet.conf ] || [ -f "$own-kubeadm/joining" ] || echo yes | fact joined
     living_members | fact members
-    sed -n "s/^endpoint='\(.*\)'/\1/p" /etc/endstate/kubeadm/settings 2>/dev/null | fact endpoint
+    meta_endpoint | fact endpoint
   fi
   say "endstate: done"
 }

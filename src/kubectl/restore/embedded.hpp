@@ -4,7 +4,6 @@
 
 namespace endstate::kubectl {
 
-std::string_view restore_source();  // restore.sh
-std::string_view revive_source();   // revive.sh
+std::string_view restore_step_source();  // step.sh
 
 }  // namespace endstate::kubectl

@@ -5,22 +5,22 @@
 
 #include "controllers/backup/pods.hpp"
 #include "controllers/common/minor.hpp"
+#include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/catalog/web.hpp"
+#include "src/common/architecture.hpp"
 #include "src/kubectl/archive/etcd_file.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/jobs/start.hpp"
 #include "src/kubectl/jobs/steps.hpp"
-#include "src/kubectl/kubeadm/embedded.hpp"
 #include "src/kubectl/restore/embedded.hpp"
+#include "src/kubectl/ssh/bundle.hpp"
 #include "src/kubectl/ssh/script.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 using reconcile::Code, reconcile::fail;
-
-constexpr const char* copied_snapshot = "/var/lib/endstate-kubeadm/etcd.db";
 
 std::set<std::pair<std::string, std::string>> keys_of_config(const std::string& text) {
   std::set<std::pair<std::string, std::string>> out;
@@ -48,11 +48,13 @@ MemberRestore::MemberRestore(const Session& s, const RestoreClusterArgs& args, c
                              std::vector<RemoteJob> members)
     : s_(s), args_(args), cluster_(cluster), ssh_(args.ssh), members_(std::move(members)) {
   ssh_.parallel = static_cast<int>(members_.size());  // each waits for a quorum
+  ssh_.skip_checks.emplace_back("modules");
 }
 
 std::string MemberRestore::snapshot() const { return backup::in_folder(folder_.path().string(), backup::snapshot_file); }
 
 Result<void> MemberRestore::fetch() {
+  if (const auto bundle = load_agent_bundle(ssh_); !bundle) return fail(Code::invalid, bundle.error().message);
   const auto opened = open_target(s_.client, args_.target);
   const auto index = opened ? find_backup(opened->bucket, cluster_.metadata.key().str(), args_.backup) : fail(opened.error());
   if (!index) return fail(index.error());
@@ -74,7 +76,7 @@ Result<void> MemberRestore::compare() {
   const auto revision = EtcdFile(snapshot()).revision();
   const auto used = revision ? keys_in_use(snapshot()) : fail(revision.error());
   if (!used) return fail(Code::invalid, "the backup's snapshot can't be read: " + used.error().message);
-  const auto seen = on_members("look", "is looked at");
+  const auto seen = on_members("look", "is looked at", {});
   if (!seen)
     return fail(Code::conflict,
                 seen.error().message +
@@ -91,23 +93,23 @@ Result<void> MemberRestore::compare() {
   v1alpha1::Components components;
   components.etcd.image = fact_of(seen->front().facts, "image");
   // Without an API, etcd's own image is tried, before any member is stopped.
-  const auto image = backup::etcdutl_image(job_options(s_.client).value_or(backup::JobOptions{}), components);
-  values_ = sh_assignment("snapshot", copied_snapshot) + sh_assignment("peers", join_with(peers, ",")) + sh_assignment("image", image) +
-            sh_assignment("run", backup::backup_name(s_.client.now())) +
-            sh_assignment("bump", std::to_string(std::max<std::int64_t>(s_.client.now().time_since_epoch().count() - *revision, 1)));
+  request_.image = backup::etcdutl_image(job_options(s_.client).value_or(backup::JobOptions{}), components);
+  request_.run = backup::backup_name(s_.client.now());
+  request_.peers = join_with(peers, ",");
+  request_.bump = std::max<std::int64_t>(s_.client.now().time_since_epoch().count() - *revision, 1);
   return {};
 }
 
-Result<std::string> MemberRestore::run() const {
+Result<std::string> MemberRestore::run() {
   const auto file = snapshot(), sum = sha256_of_file(file);
   auto copies = members_;
-  for (auto& job : copies) job = copying(job.name, job.address, file, sum, copied_snapshot);
+  for (auto& job : copies) job = copying(job.name, job.address, file, sum, std::string(v1alpha1::kubeadm::snapshot_file));
   run_remotely(copies, ssh_, "gets the backup", s_.out);
   const auto copied = all_ended(copies);
-  if (const auto filled = copied ? on_members("fill", "unpacks it") : fail(copied.error()); !filled)
+  if (const auto filled = copied ? on_members("unpack", "unpacks it", request_) : fail(copied.error()); !filled)
     return fail(Code::conflict, "etcd wasn't touched:\n" + filled.error().message);
   s_.out << "All members have the backup, and start again with it." << std::endl;
-  const auto switched = on_members("switch", "starts with it");
+  const auto switched = on_members("switch", "starts with it", request_);
   if (!switched) return fail(switched.error());
   if (std::ranges::all_of(*switched, [](const RemoteJob& member) { return member.facts.contains("unnamed"); }))
     s_.err << "warning: no member's admin.conf works. Make sure that the ConfigMap kube-system/kubeadm-config has kubernetesVersion: "
@@ -115,12 +117,26 @@ Result<std::string> MemberRestore::run() const {
   return fact_of(switched->front().facts, "former");
 }
 
-Result<std::vector<RemoteJob>> MemberRestore::on_members(const char* step, const std::string& doing, const std::string& more) const {
-  const auto work =
-      std::string(values_).append(script_body(inspect_source())).append(script_body(restore_source())).append(more).append(step);
+Result<std::vector<RemoteJob>> MemberRestore::on_members(const char* step, const std::string& doing,
+                                                         const v1alpha1::kubeadm::RestoreRequest& request) {
+  const auto work = (sh_assignment("step", step) + sh_assignment("request", reconcile::encode(request)))
+                        .append(script_body(restore_step_source()))
+                        .append("start_step");
   auto jobs = members_;
-  for (auto& job : jobs) job.script = setup_script({job.name, "none", "", {}, {}, job.address}, ssh_, {}, work);
+  for (auto& job : jobs) {
+    auto setup = ssh_;
+    if (archs_.contains(job.name)) setup.arch = archs_[job.name];
+    const auto bundle = load_agent_bundle(setup);
+    if (!bundle) return fail(Code::invalid, bundle.error().message);
+    job.script = setup_script({job.name, "none", "", {}, {}, job.address}, setup, *bundle, work);
+  }
   run_remotely(jobs, ssh_, doing, s_.out);
+  // This happens at the first step, which only looks.
+  const auto known = archs_.size();
+  for (const auto& job : jobs)
+    if (const auto machine = machine_that_refused(job.failure); !machine.empty() && ssh_.arch.empty())
+      archs_.emplace(job.name, architecture_of(machine));
+  if (archs_.size() > known) return on_members(step, doing, request);
   if (const auto ended = all_ended(jobs); !ended) return fail(ended.error());
   return jobs;
 }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/kubeadm_node.hpp"
 #include "src/kubectl/client/session.hpp"
 #include "src/kubectl/input/temporary_folder.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
@@ -22,10 +23,10 @@ class MemberRestore {
 
   Result<void> compare();  // the backup with the members
   // Returns where they keep their former data.
-  Result<std::string> run() const;
+  Result<std::string> run();
 
-  // Runs a function of restore.sh on each. `more` comes before the call.
-  Result<std::vector<RemoteJob>> on_members(const char* step, const std::string& doing, const std::string& more = {}) const;
+  // Starts a step of the agent on each (src/agent/kubeadm/steps.hpp).
+  Result<std::vector<RemoteJob>> on_members(const char* step, const std::string& doing, const v1alpha1::kubeadm::RestoreRequest& request);
 
  private:
   const Session& s_;
@@ -35,7 +36,8 @@ class MemberRestore {
   const std::vector<RemoteJob> members_;
   MemberKeys keys_{""};
   TemporaryFolder folder_;
-  std::string values_;
+  v1alpha1::kubeadm::RestoreRequest request_;
+  std::map<std::string, std::string> archs_;  // of the members whose architecture isn't this machine's
 };
 
 // Returns the name of a key among `used` that the backup's EncryptionConfiguration has, and the member's lacks; or "". Pure.

@@ -7,7 +7,6 @@
 #include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/parse/yaml.hpp"
-#include "reconcile/tls/base64.hpp"
 #include "src/kubectl/archive/etcd_file.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/phases.hpp"
@@ -16,13 +15,10 @@
 #include "src/kubectl/kubeadm/inspection.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
-#include "src/kubectl/restore/embedded.hpp"
 #include "src/kubectl/restore/lost_members.hpp"
 #include "src/kubectl/restore/member_restore.hpp"
 #include "src/kubectl/restore/obstacles.hpp"
 #include "src/kubectl/restore/run.hpp"
-#include "src/kubectl/ssh/bundle.hpp"
-#include "src/kubectl/ssh/script.hpp"
 #include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
@@ -31,7 +27,7 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
-constexpr std::string_view given_folder = "/etc/endstate/kubeadm/", paused_for_revival = "restore-onto";
+constexpr std::string_view paused_for_revival = "restore-onto";
 constexpr std::chrono::minutes longest_way_to_endpoint{3};
 
 class Revival {
@@ -61,7 +57,6 @@ class Revival {
   Result<void> prepare() {
     if (set_.empty() || !cluster_.spec.control_plane.kubeconfig_secret)
       return fail(Code::invalid, "--onto is for adopted control planes. The meta cluster is bootstrapped again, and gets `restore --from`");
-    if (const auto bundle = load_agent_bundle(args_.ssh); !bundle) return fail(Code::invalid, bundle.error().message);
     return then(
         restore_.fetch(), [&] { return read_settings(); }, [&] { return read_configs(); }, [&] { return look(); });
   }
@@ -79,7 +74,7 @@ class Revival {
     if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
     if (const auto resumed = pause(false); !resumed) return s_.fail(resumed.error());
     if (const int code = GroundWatch(s_, args_.timeout).until([&] { return progress(); }); code != exit_code::good) return code;
-    if (const auto ended = on_server("forget_revival", "is a member"); !ended) return s_.fail(ended.error().message, exit_code::no);
+    if (const auto ended = on_server("end-revival", "is a member"); !ended) return s_.fail(ended.error().message, exit_code::no);
     s_.out << "Cluster " << args_.cluster << " is restored on " << server_.host
            << ". More members join when there are Hosts with the label " << api::kubeadm::reserved << "=" << set_
            << ". Never start a lost member again without reinstalling it.\n";
@@ -87,24 +82,22 @@ class Revival {
   }
 
   Result<void> read_settings() {
-    const auto set = existing_object(s_.client, {"MachineSet", s_.name_space, set_});
+    const auto set = s_.client.get<api::MachineSet>(s_.name_space, set_);
     if (!set) return fail(set.error());
-    std::string patches;
-    for (const auto& slot : dig_items(*set, "spec.template.spec.packages")) {
-      if (dig_text(slot, "name") != "kubeadm-settings") continue;
-      const auto package = existing_object(s_.client, {"MachinePackageVersion", "", dig_text(slot, "versionRef.name")});
+    for (const auto& slot : (*set)->spec.template_.spec.packages) {
+      if (slot.name != "kubeadm-settings") continue;
+      const auto package = s_.client.get<api::MachinePackageVersion>("", slot.version_ref.name.view());
       if (!package) return fail(package.error());
-      for (const auto& file : dig_items(*package, "spec.files")) {
-        const auto path = dig_text(file, "path");
-        const auto name = path.starts_with(given_folder) ? path.substr(given_folder.size()) : "";
-        if (name == "settings") values_ += dig_text(file, "content") + "\n";
-        if (name.starts_with("patches/"))
-          patches += name.substr(name.find('/') + 1) + " " + reconcile::to_base64(dig_text(file, "content")) + "\n";
+      for (const auto& file : (*package)->spec.files) {
+        const std::filesystem::path path = file.path.view();
+        if (path == api::kubeadm::settings_file) request_.settings = file.content;
+        if (path.parent_path() == api::kubeadm::patches_folder) request_.patches.set(path.filename().string(), file.content);
       }
     }
-    if (values_.empty()) return fail(Code::invalid, "MachineSet " + set_ + " has no package kubeadm-settings");
-    values_ += sh_assignment("patches", patches) + sh_assignment("keys", restore_.keys().lines()) + sh_assignment("backup", args_.backup) +
-               sh_assignment("address", server_.address);
+    if (request_.settings.empty()) return fail(Code::invalid, "MachineSet " + set_ + " has no package kubeadm-settings");
+    request_.keys = restore_.keys().lines();
+    request_.backup = args_.backup;
+    request_.address = server_.address;
     return {};
   }
 
@@ -119,19 +112,21 @@ class Revival {
     config["kubernetesVersion"] = cluster_.status.control_plane.version.str();
     endpoint_ = "https://" + dig_text(config, "controlPlaneEndpoint");
     if (reconcile::parse_server(endpoint_).value_or(reconcile::ServerEndpoint{}).port.empty()) endpoint_ += ":6443";
-    values_ += sh_assignment("cluster_config", config.dump()) + sh_assignment("kubelet_config", *kubelet);
+    request_.cluster_config = config.dump();
+    request_.kubelet_config = *kubelet;
     return {};
   }
 
-  Result<HostFacts> on_server(const char* step, const std::string& doing) const {
-    const auto more = values_ + sh_assignment("name", server_.node) + sh_assignment("revived", backup::backup_name(server_.time));
-    const auto done = restore_.on_members(step, doing, more + std::string(script_body(revive_source())));
+  Result<HostFacts> on_server(const char* step, const std::string& doing) {
+    request_.name = server_.node;
+    request_.revived = backup::backup_name(server_.time);
+    const auto done = restore_.on_members(step, doing, request_);
     if (!done) return fail(done.error());
     return done->front().facts;
   }
 
   Result<void> look() {
-    const auto facts = on_server("look_at_server", "is looked at");
+    const auto facts = on_server("look-at-server", "is looked at");
     if (!facts) return fail(facts.error());
     const auto& version = cluster_.status.control_plane.version;
     if (const auto found = fact_of(*facts, "kubeadm_version"); cluster::minor_of(found) != cluster::minor_of(version.view()))
@@ -142,7 +137,7 @@ class Revival {
     server_.has_agent = facts->contains("agent");
     has_data_ = facts->contains("revived");
     is_registered_ = has_data_ && facts->contains("registered");
-    return check_others(facts->contains("begun"), fact_of(*facts, "port"));
+    return check_others(facts->contains("begun"), api::kubeadm::settings_in(request_.settings.view()).port);
   }
 
   // Two control planes with the same keys would both be believed.
@@ -194,7 +189,7 @@ class Revival {
   }
 
   Result<void> revive() {
-    if (const auto laid = on_server("lay_out", "gets the keys"); !laid) return fail(laid.error());
+    if (const auto laid = on_server("lay-out", "gets the keys"); !laid) return fail(laid.error());
     const auto former = then(restore_.compare(), [&] { return restore_.run(); });
     return former ? Result<void>() : fail(former.error());
   }
@@ -242,7 +237,8 @@ class Revival {
   const std::string set_;
   MemberRestore restore_;
   RevivedServer server_;
-  std::string values_, endpoint_;
+  api::kubeadm::RestoreRequest request_;
+  std::string endpoint_;
   std::string admin_;                              // the server's admin.conf, once it has the data
   bool has_data_ = false, is_registered_ = false;  // by an earlier run
 };

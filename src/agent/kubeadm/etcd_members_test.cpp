@@ -1,4 +1,4 @@
-#include "src/agent/etcd/members.hpp"
+#include "src/agent/kubeadm/etcd_members.hpp"
 
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>

@@ -1,0 +1,100 @@
+#include "src/agent/kubeadm/facts.hpp"
+
+#include <filesystem>
+
+namespace endstate::agent::kubeadm {
+namespace {
+
+// Keeps the first error.
+class FactReader {
+ public:
+  explicit FactReader(const Node& node) : node_(node) {}
+
+  std::optional<std::string> read(std::string_view path) { return take(node_.read(std::string(path))); }
+  bool has(const std::string& path) { return take(node_.has(path)); }
+  Words list(const std::string& folder) { return take(node_.list(folder)); }
+  Files components_in(const std::string& folder) {
+    Files out;
+    for (const auto* name : component_files)
+      if (auto text = read(in(folder, name))) out[name] = std::move(*text);
+    return out;
+  }
+
+  std::optional<reconcile::Error> error;
+
+ private:
+  template <class T>
+  T take(Result<T> result) {
+    if (!result && !error) error = result.error();
+    return std::move(result).value_or(T());
+  }
+
+  const Node& node_;
+};
+
+MemberJournal journal_of(FactReader& files) {
+  const auto read = [&](const char* name) { return files.read(in(at::journal, name)); };
+  const auto version = read(entry::version).value_or("");
+  const auto upgrading = read(entry::upgrading);
+  MemberJournal out{.version = version.substr(0, version.find('\n')),
+                    .manifests = files.components_in(in(at::journal, entry::manifests)),
+                    .saved_kubelets = {},
+                    .is_upgrading = upgrading.has_value(),
+                    .runs_upgrade_to = upgrading.value_or(""),
+                    .is_joining = read(entry::joining).has_value(),
+                    .has_first_config = read(entry::first_config).has_value(),
+                    .is_renewing = read(entry::renewing).has_value(),
+                    .left = read(entry::left)};
+  for (const std::string_view prefix = entry::kubelet_of; const auto& name : files.list(at::journal))
+    if (name.starts_with(prefix)) out.saved_kubelets.insert(name.substr(prefix.size()));
+  return out;
+}
+
+// Files come and go meanwhile.
+std::uint64_t bytes_below(const std::string& folder) {
+  std::uint64_t out = 0;
+  std::error_code error, gone;
+  for (std::filesystem::recursive_directory_iterator next(folder, error), end; !error && next != end; next.increment(error))
+    if (const auto size = next->file_size(gone); !gone) out += size;
+  return out;
+}
+
+}  // namespace
+
+std::optional<std::string> NodeFacts::manifest(const std::string& name) const {
+  for (const auto* place : {&manifests, &stopped})
+    if (const auto found = place->find(name); found != place->end()) return found->second;
+  return std::nullopt;
+}
+
+Result<NodeFacts> observe(const Node& node) {
+  FactReader files(node);
+  NodeFacts out;
+  out.settings = given::settings_in(files.read(given::settings_file).value_or(""));
+  out.shared_files = files.read(given::keys_file).transform(shared_files_in);
+  out.journal = journal_of(files);
+  out.manifests = files.components_in(at::manifests);
+  out.stopped = files.components_in(at::stopped_pods);
+  out.has_kubelet_conf = files.has(at::kubelet_conf);
+  out.ca = files.read(in(at::pki, "ca.crt")).value_or("");
+  const auto noted = out.journal.left.value_or("");
+  const auto etcd = out.pod(etcd_file);
+  out.data_folder = etcd.flag("data-dir", noted.empty() ? at::usual_data : noted);
+  out.has_data = files.has(out.member_folder());
+  out.has_usual_data = files.has(in(at::usual_data, "member"));
+  out.data_bytes = bytes_below(node.outside(out.data_folder));
+  std::error_code no_folder;
+  out.free_bytes = std::filesystem::space(node.outside(at::kubernetes), no_folder).available;
+  out.in_data = files.list(out.data_folder);
+  out.in_pki = files.list(at::pki);
+  out.in_etcd_pki = files.list(in(at::pki, "etcd"));
+  out.in_manifests = files.list(at::manifests);
+  out.in_kubelet = files.list(at::kubelet);
+  out.in_pods = files.list(in(at::kubelet, "pods"));
+  out.in_copies = files.list(at::kubeadm_copies);
+  out.in_revival = files.list(at::revival);
+  if (files.error) return fail(*files.error);
+  return out;
+}
+
+}  // namespace endstate::agent::kubeadm
