@@ -46,6 +46,20 @@ ChildObject with_prepared_pods(ChildObject etcd, const Site& site) {
   return etcd;
 }
 
+ChildObject with_room_for_evictions(ChildObject child, const HostedInput& in, const Site& site) {
+  if (site.joining == 0 || child.kind != &reconcile::kind_of<reconcile::PodDisruptionBudget> || child.metadata.name != site.child("etcd"))
+    return child;
+  nlohmann::ordered_json left_out{{"key", "statefulset.kubernetes.io/pod-name"}, {"operator", "NotIn"}};
+  for (std::int64_t i = 0; i < site.members; ++i)
+    if (const auto* pod = member_pod(site, in.facts, i); pod != nullptr && !is_ready(*pod) && (i >= site.voters() || has_lacked_data(*pod)))
+      left_out["values"].push_back(site.member(i));
+  if (!left_out.contains("values")) return child;
+  auto spec = nlohmann::ordered_json::parse(child.spec.raw.view());
+  spec["selector"]["matchExpressions"].push_back(left_out);
+  child.spec.raw = spec.dump();
+  return child;
+}
+
 void begin_joining(const HostedInput& in, const Site& site, v1alpha1::EtcdStatus& status) {
   if (in.facts.restore) return;
   for (std::int64_t i = 0; i < site.named_members(); ++i) {

@@ -22,6 +22,9 @@ void record_members(const HostedInput& input, const Site& site, v1alpha1::Contro
 
 // Returns etcd's StatefulSet with pods for the prepared members, too.
 ChildObject with_prepared_pods(ChildObject etcd, const Site& site);
+// Joining members use up etcd's PodDisruptionBudget. So meanwhile it leaves out the pods without a vote or without data, which members.hpp
+// evicts. Any other child is returned as it is.
+ChildObject with_room_for_evictions(ChildObject child, const HostedInput& input, const Site& site);
 // Step 3, if the members are ready and all prepared pods have reported. Not during a restore, which has counted the members.
 void begin_joining(const HostedInput& input, const Site& site, v1alpha1::EtcdStatus& status);
 

@@ -68,6 +68,13 @@ TEST_CASE("the first member knows the new ones before their pods exist, and they
   CHECK(m.pod_spec("hz-a-apiserver")["hostAliases"].size() == 1);
   CHECK(m.operations == std::vector<std::string>(2, std::string(api::operation::control_plane_update)));
 
+  SECTION("one that is ready has its vote, and is protected before the status knows that") {
+    auto pod = std::make_shared<reconcile::Pod>(*m.facts.pods[1]);
+    pod->status = m.facts.pods[0]->status;
+    m.facts.pods[1] = pod;
+    m.pass();
+    CHECK(m.unprotected() == json::array({"hz-a-etcd-2"}));
+  }
   SECTION("they count as missing after a while") {
     m.now += joining_patience;
     m.play(1);

@@ -91,7 +91,7 @@ class HostedWriter {
   void write_objects() {
     for (const auto& c : services(site_)) ensure(c);
     if (pass_.exposure.service) ensure(*pass_.exposure.service);
-    for (const auto& c : guards(site_)) ensure(c);
+    for (const auto& c : guards(site_)) ensure(with_room_for_evictions(c, in_, site_));
     for (const auto& c : backup_policies(site_, in_.facts)) ensure(c);
     if (site_.snapshots.enabled) ensure(snapshot_claim(site_));
     const bool keys_done = keys();

@@ -103,18 +103,9 @@ ChildObject policy(const Site& s, ControlPlanePart part) {
   return child(reconcile::kind_of<reconcile::NetworkPolicy>, metadata(s, s.child(suffix(part)), suffix(part)), spec);
 }
 
-// The pods of joining members must be evicted although they aren't ready (etcd/members.hpp). The budget still expects all members, so no
-// voter may go until they have joined.
-Object only_voters(const Site& s) {
-  if (s.joining == 0) return Object::array();
-  Object joining{{"key", "statefulset.kubernetes.io/pod-name"}, {"operator", "NotIn"}};
-  for (auto i = s.voters(); i < s.members; ++i) joining["values"].push_back(s.member(i));
-  return Object::array({joining});
-}
-
 ChildObject budget(const Site& s, ControlPlanePart part) {
   Object spec{{"maxUnavailable", 1}, {"selector", {{"matchLabels", selector(s, suffix(part))}}}};
-  if (part == ControlPlanePart::etcd) spec["selector"]["matchExpressions"] = only_voters(s);
+  if (part == ControlPlanePart::etcd) spec["selector"]["matchExpressions"] = Object::array();  // set while etcd grows
   return child(reconcile::kind_of<reconcile::PodDisruptionBudget>, metadata(s, s.child(suffix(part)), suffix(part)), spec);
 }
 
