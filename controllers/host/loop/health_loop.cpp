@@ -1,6 +1,7 @@
 #include "controllers/host/loop/health_loop.hpp"
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/host/health.hpp"
@@ -56,6 +57,14 @@ void hosted_machine_changed(const View&, std::string_view, const api::Machine* b
   if (machine.status.host_ref) enqueue({machine.metadata.name_space, machine.status.host_ref->name});
 }
 
+// The machines of a cluster that can't be reached have no problems of their own.
+void hosts_cluster_changed(const View& view, std::string_view, const api::Cluster* before, const api::Cluster* after,
+                           const Enqueue& enqueue) {
+  if (!before || !after || out_of_sight_since(*before).has_value() == out_of_sight_since(*after).has_value()) return;
+  for (const auto& machine : view.by_index<api::Machine>("", machines_by_cluster, after->metadata.key().str()))
+    hosted_machine_changed(view, {}, nullptr, machine.get(), enqueue);
+}
+
 }  // namespace
 
 const reconcile::Kind& HealthLoop::kind() const { return reconcile::kind_of<api::Host>; }
@@ -63,7 +72,7 @@ const reconcile::Kind& HealthLoop::kind() const { return reconcile::kind_of<api:
 std::vector<reconcile::Source> HealthLoop::sources() const {
   return {reconcile::own_kind<api::Host>(), reconcile::source<api::Repair>(host_repair_changed),
           reconcile::source<Lease>(report_changed, {.remote = true, .name_space = std::string(api::system_namespace)}),
-          reconcile::source<api::Machine>(hosted_machine_changed), reconcile::watched<api::Cluster>()};
+          reconcile::source<api::Machine>(hosted_machine_changed), reconcile::source<api::Cluster>(hosts_cluster_changed)};
 }
 
 std::function<reconcile::Plan()> HealthLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {

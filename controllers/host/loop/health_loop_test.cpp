@@ -161,3 +161,19 @@ TEST_CASE_METHOD(Server, "a Repair enters the history once, when it has touched 
     CHECK(history() == (steps.size() > 2 ? "Repair " : ""));
   }
 }
+
+TEST_CASE_METHOD(Server, "a Host has its Machine's problem again when its cluster can be reached again", "[host]") {
+  claim();
+  const auto cluster_is_blind = [&](const json& periods) {
+    patch<api::Cluster>("c", {{"status", {{"blind", periods}}}}, "status");
+    world.run_for(5s);
+  };
+  cluster_is_blind(R"([{"startTime": "2020-01-01T00:00:00Z"}])"_json);
+  patch<api::Machine>("m", R"({"status": {"phase": "Running", "hostRef": {"name": "h1", "uid": "u"}, "conditions": [
+    {"type": "EditApplied", "status": "False", "reason": "Ignored", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}})"_json,
+                      "status");
+  world.run_for(5s);
+  CHECK_FALSE(host()["status"].contains("problem"));
+  cluster_is_blind(json::array());
+  CHECK(host()["status"].value("problem", "") == "Ignored");
+}
