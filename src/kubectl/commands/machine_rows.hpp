@@ -12,12 +12,12 @@ namespace endstate::kubectl {
 
 struct MachineRow {
   std::string name, cluster, host;
-  bool has_symptoms = false;
+  bool looks_well = false;  // it has no symptom, and is in no phase whose length can be a problem
 };
 // Reads a Table of meta.k8s.io.
 reconcile::Result<std::vector<MachineRow>> machine_rows(std::string_view table);
 
-// Returns the names of all Machines except those without symptoms whose Host has no problem. A Host's status also names its Machine's.
+// Returns the names of all Machines except those that look well and whose Host has no problem. A Host's status also names its Machine's.
 std::set<std::string> suspects_among(const std::vector<MachineRow>& rows, const std::vector<reconcile::Ref<v1alpha1::Host>>& hosts);
 
 }  // namespace endstate::kubectl

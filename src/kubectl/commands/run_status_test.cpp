@@ -31,13 +31,15 @@ TEST_CASE("status says that nothing is wrong only if it has read everything", "[
 
 TEST_CASE("status leaves out only Machines that a well Host vouches for", "[kubectl]") {
   using namespace endstate;
-  const auto rows = kubectl::machine_rows(R"({"columnDefinitions":[{"name":"Name"},{"name":"Cluster"},{"name":"Host"},{"name":"Signs"}],
-    "rows":[{"cells":["well","c","h0",null]}, {"cells":["ill","c","h1","NodeReady"]}, {"cells":["told","c","h2",null]},
-            {"cells":["hostless","c",null,null]}, {"cells":["twice","c","h3",null]}, {"cells":["twice","d","h3",null]},
-            {"cells":["broken","c","h4",null]}, {"cells":["unlisted","c","h5",null]}]})");
+  const auto rows = kubectl::machine_rows(R"({
+    "columnDefinitions":[{"name":"Name"},{"name":"Cluster"},{"name":"Host"},{"name":"Phase"},{"name":"Signs"}],
+    "rows":[{"cells":["well","c","h0","Running",null]}, {"cells":["ill","c","h1","Running","NodeReady"]},
+            {"cells":["told","c","h2","Running",null]}, {"cells":["hostless","c",null,"Running",null]},
+            {"cells":["twice","c","h3","Running",null]}, {"cells":["twice","d","h3","Running",null]},
+            {"cells":["broken","c","h4","Running",null]}, {"cells":["drains","c","h5","Draining",null]}]})");
   REQUIRE(rows);
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;
-  for (const std::string machine : {"well", "ill", "told", "twice", "broken"}) {
+  for (const std::string machine : {"well", "ill", "told", "twice", "broken", "drains"}) {
     auto host = std::make_shared<v1alpha1::Host>();
     host->metadata.name = std::format("h{}", hosts.size());
     host->spec.consumer_ref.emplace().name = machine;
@@ -45,6 +47,6 @@ TEST_CASE("status leaves out only Machines that a well Host vouches for", "[kube
     if (machine == "broken") host->status.conditions.push_back({.type = "HardwareFailed", .status = reconcile::ConditionStatus::true_});
     hosts.push_back(host);
   }
-  CHECK(kubectl::suspects_among(*rows, hosts) == std::set<std::string>{"broken", "hostless", "ill", "told", "twice", "unlisted"});
+  CHECK(kubectl::suspects_among(*rows, hosts) == std::set<std::string>{"broken", "drains", "hostless", "ill", "told", "twice"});
   CHECK_FALSE(kubectl::machine_rows(R"({"items":[]})"));
 }
