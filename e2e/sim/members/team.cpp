@@ -26,6 +26,13 @@ void add_static_pod(Site& site, const std::string& component) {
   site.business().request(call).value();
 }
 
+void add_kubeadm_config(Site& site) {
+  const auto* const map = R"({"metadata":{"name":"kubeadm-config"},"data":{"ClusterConfiguration":"kind: ClusterConfiguration"}})";
+  site.business()
+      .request({.verb = reconcile::Verb::create, .resource = &resource_of<reconcile::ConfigMap>, .name_space = "kube-system", .body = map})
+      .value();
+}
+
 }  // namespace
 
 std::string installed_on(Stage& stage, std::string_view host, std::string_view slot) {
@@ -45,6 +52,7 @@ void MemberTeam::install() {
     "s3":{"bucket":"b","secretRef":{"name":"s"}},"drillKeyRef":{"name":"k"}}})"));
   site.create(resource_of<api::MachinePackageVersion>, package_manifest("etcd-0", "etcd", releases[0]));
   for (const auto* component : {"etcd", "kube-apiserver"}) add_static_pod(site, component);
+  add_kubeadm_config(site);
   release(newest_minor());
   quiet_ = stage_.now() + time_to_install;
   play_jobs();
