@@ -47,11 +47,11 @@ inline void PlayedHost::run_restore_pod() {
   const auto folder = outside(pod["volumes"][0]["hostPath"]["path"]);
   if (fs::exists(folder + "/done") || !fs::exists(folder + "/etcd.db")) return;
   Words words = pod["initContainers"][0]["command"];
-  words[0] = etcd_program("etcdutl");
   for (auto& word : words) word = replaced(word, "/work/", folder + "/");
-  const auto ended = Node::run(words);
-  INFO(ended->errors);
-  REQUIRE(ended->code == 0);
+  words[0] = etcd_program("etcdutl");
+  const auto ended = Node::run(words).value();
+  INFO(ended.errors);
+  REQUIRE(ended.code == 0);
   fs::create_directory(folder + "/done");
 }
 
