@@ -21,6 +21,4 @@ struct RehearsalFacts {
   std::string refused{};                                     // why the API server didn't create a Job in the last pass
 };
 
-reconcile::Result<std::string> etcd_tag_in(const reconcile::Result<std::string>& kubeadm_config);
-
 }  // namespace endstate::rehearsal

@@ -181,7 +181,7 @@ TEST_CASE("members wait if kubeadm would give etcd a step that it doesn't suppor
       Row{"v1.37.3", "3.6.8-0", "--name=a", "3.7.1-0", "imageTag"}, Row{"v1.37.3", "3.6.11-0", "--name=a", "", ""},
       Row{"v1.37.3", "3.6.11-0", "--experimental-x=1", "", "no flag --experimental-x:"},
       Row{"v1.34.3", "3.5.21-0", "--experimental-x=1", "", ""}, Row{"v1.34.3", "3.5.21-0", "--name=a", "3.7.1-0", "give it 3.6 first"},
-      Row{"v1.37.3", "3.6.11-0", "--name=a", "[", "next version isn't known"});
+      Row{"v1.37.3", "3.6.11-0", "--name=a", "?", "next version isn't known"});
   INFO(row.present << " " << row.flag << " " << row.configured);
   auto members = std::make_shared<v1alpha1::Cluster>();
   members->spec.control_plane.type = v1alpha1::ControlPlaneType::machines;
@@ -194,16 +194,15 @@ TEST_CASE("members wait if kubeadm would give etcd a step that it doesn't suppor
     pod["metadata"]["annotations"]["kubernetes.io/config.mirror"] = "1";
     pod["spec"]["containers"][0] = {{"image", "r:5000/" + program + ":" + row.present}, {"command", {program, row.flag}}};
   }
-  const auto tag = row.configured.empty() ? "" : "    imageTag: " + row.configured + "\n";
-  const nlohmann::json config{{"metadata", {{"name", "kubeadm-config"}}},
-                              {"data", {{"ClusterConfiguration", "etcd:\n  local:\n    dataDir: /var/lib/etcd\n" + tag}}}};
+  using Tag = reconcile::Result<std::string>;
+  const auto tag = row.configured == "?" ? Tag(reconcile::fail(reconcile::Code::forbidden, "no")) : Tag(row.configured);
   auto status = members->status.control_plane;
   reconcile::Plan plan;
   for (int pass = 0; pass < 2; ++pass) {  // each has only the answers to the last one's queries
     rehearsal::RehearsalFacts facts{.options = {.image = "endstate:1"}};
     for (const auto& query : std::exchange(plan, {}).queries) {
       if (query.id == rehearsal::members_query) facts.members = pods.dump();
-      if (query.id == rehearsal::kubeadm_query) facts.etcd_tag = rehearsal::etcd_tag_in(config.dump());
+      if (query.id == rehearsal::kubeadm_query) facts.etcd_tag = tag;
     }
     rehearsal::follow_rehearsal(s, facts, status, plan);
   }

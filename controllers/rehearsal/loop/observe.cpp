@@ -2,6 +2,7 @@
 
 #include "controllers/backup/loop/loop.hpp"
 #include "controllers/common/fresh.hpp"
+#include "controllers/rehearsal/loop/kubeadm_config.hpp"
 #include "controllers/rehearsal/plan.hpp"
 
 namespace endstate::rehearsal {

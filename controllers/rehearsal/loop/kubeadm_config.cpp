@@ -1,7 +1,8 @@
-#include "controllers/rehearsal/facts.hpp"
+#include "controllers/rehearsal/loop/kubeadm_config.hpp"
 
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
 
