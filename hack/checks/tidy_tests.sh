@@ -11,7 +11,7 @@ cd "$ROOT"
 since=5bbda60c
 work=build/tidy_tests
 cache=$(tidy_cache)
-flags=(-std=c++23 "$(with_gcc_library)" -I. -DNDEBUG -DCATCH_CONFIG_FAST_COMPILE '-DENDSTATE_VERSION="0"' '-DETCD_FOLDER="."'
+flags=(-std=c++23 "$(with_gcc_library)" -I. -DNDEBUG -DCATCH_CONFIG_FAST_COMPILE '-DENDSTATE_VERSION="0"'
   -DCPPHTTPLIB_{OPENSSL,ZLIB,BROTLI}_SUPPORT)
 
 command -v clang-tidy-22 >/dev/null || fail "no clang-tidy-22: run 'make lint'"

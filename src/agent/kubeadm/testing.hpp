@@ -26,7 +26,7 @@ struct Killed {};
 
 inline std::string etcd_program(const char* name) {
   const char* folder = std::getenv("ENDSTATE_KUBE_BIN_DIR");  // NOLINT(concurrency-mt-unsafe): nothing sets one
-  return in(folder != nullptr && *folder != '\0' ? folder : ETCD_FOLDER, name);
+  return (folder != nullptr && *folder != '\0' ? folder : own_folder() / "../../.cache/kubernetes/bin") / name;
 }
 
 inline bool eventually(const std::function<bool()>& holds) {
