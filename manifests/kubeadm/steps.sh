@@ -9,7 +9,8 @@ die() {
 }
 
 if [ "${1:-}" != address ]; then
-  for agent in "${ENDSTATE_AGENT:-}" /usr/local/lib/endstate-agent/bin/endstate-agent /usr/local/bin/endstate-agent /usr/bin/endstate-agent; do
+  for agent in "${ENDSTATE_AGENT:-}" /usr/local/lib/endstate-agent/bin/endstate-agent /usr/local/bin/endstate-agent \
+    /usr/bin/endstate-agent; do
     [ ! -x "$agent" ] || break
   done
   case $("$agent" --help 2>&1) in

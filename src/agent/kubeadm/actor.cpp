@@ -38,7 +38,7 @@ Result<void> ended_well(const Result<Exit>& ended, const std::string& name) {
 
 class NodeActor {
  public:
-  explicit NodeActor(Node& node) : node_(node) {}
+  explicit NodeActor(KubeadmNode& node) : node_(node) {}
 
   // The kubelet ignores a manifest whose name begins with a dot.
   Result<void> operator()(const WriteFile& c) const {
@@ -152,7 +152,7 @@ class NodeActor {
   }
   Result<void> on_files(Words words, const std::string& from, const std::string& to) const {
     words.append_range(Words{"-T", node_.outside(from), node_.outside(to)});
-    return ended_well(node_.Node::run(words), words.front());
+    return ended_well(node_.KubeadmNode::run(words), words.front());
   }
   Result<void> within(std::chrono::seconds limit, const std::function<bool()>& holds, const std::string& otherwise) const {
     const auto end = std::chrono::steady_clock::now() + limit;
@@ -172,11 +172,11 @@ class NodeActor {
     return out;
   }
 
-  Node& node_;
+  KubeadmNode& node_;
 };
 
 }  // namespace
 
-Result<void> carry_out(Node& node, const Change& change) { return std::visit(NodeActor(node), change); }
+Result<void> carry_out(KubeadmNode& node, const Change& change) { return std::visit(NodeActor(node), change); }
 
 }  // namespace endstate::agent::kubeadm

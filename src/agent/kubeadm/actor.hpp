@@ -4,6 +4,6 @@
 
 namespace endstate::agent::kubeadm {
 
-Result<void> carry_out(Node& node, const Change& change);
+Result<void> carry_out(KubeadmNode& node, const Change& change);
 
 }  // namespace endstate::agent::kubeadm

@@ -15,7 +15,7 @@ namespace {
 constexpr auto kubeadm_config_path = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 constexpr int deepest_config = 32;
 
-Result<HttpReply> ask_api(Node& node, const ApiAccess& access, const std::string& method, const std::string& path,
+Result<NodeReply> ask_api(KubeadmNode& node, const ApiAccess& access, const std::string& method, const std::string& path,
                           const std::string& body) {
   return node.call({.url = access.server + path,
                     .method = method,
@@ -25,7 +25,7 @@ Result<HttpReply> ask_api(Node& node, const ApiAccess& access, const std::string
                     .retries = 4});
 }
 
-Result<std::string> body_if_good(const Result<HttpReply>& reply, const std::string& what) {
+Result<std::string> body_if_good(const Result<NodeReply>& reply, const std::string& what) {
   if (!reply) return fail(reply.error());
   if (reply->status / 100 == 2) return reply->body;
   const auto why = reconcile::text_at(reconcile::parse_untrusted(reply->body, deepest_config), "message");
@@ -38,7 +38,7 @@ Result<std::string> body_if_good(const Result<HttpReply>& reply, const std::stri
 struct KubeadmConfig {
   nlohmann::json map, cluster;
 };
-Result<KubeadmConfig> read_kubeadm_config(Node& node, const ApiAccess& access) {
+Result<KubeadmConfig> read_kubeadm_config(KubeadmNode& node, const ApiAccess& access) {
   const auto text = call_api(node, access, "GET", kubeadm_config_path);
   if (!text) return fail(text.error());
   auto map = reconcile::parse_untrusted(*text, deepest_config);
@@ -50,7 +50,7 @@ Result<KubeadmConfig> read_kubeadm_config(Node& node, const ApiAccess& access) {
 
 }  // namespace
 
-Result<ApiAccess> access_by(const Node& node, const std::string& kubeconfig) {
+Result<ApiAccess> access_by(const KubeadmNode& node, const std::string& kubeconfig) {
   const auto text = node.read(kubeconfig);
   if (!text) return fail(text.error());
   if (!*text) return fail(Code::not_found, "there is no " + kubeconfig);
@@ -59,12 +59,12 @@ Result<ApiAccess> access_by(const Node& node, const std::string& kubeconfig) {
   return ApiAccess{read->server, read->client_certificate.text + "\n" + read->client_key.text};
 }
 
-Result<std::string> call_api(Node& node, const ApiAccess& access, const std::string& method, const std::string& path,
+Result<std::string> call_api(KubeadmNode& node, const ApiAccess& access, const std::string& method, const std::string& path,
                              const std::string& body) {
   return body_if_good(ask_api(node, access, method, path, body), path);
 }
 
-Result<void> leave_etcd(Node& node, const ApiAccess& access, const std::string& peer_url) {
+Result<void> leave_etcd(KubeadmNode& node, const ApiAccess& access, const std::string& peer_url) {
   std::string client;
   for (const char* name : {"etcd/healthcheck-client.crt", "etcd/healthcheck-client.key"}) {
     const auto part = node.read(in(at::pki, name));
@@ -82,14 +82,14 @@ Result<void> leave_etcd(Node& node, const ApiAccess& access, const std::string& 
   return remove_from_etcd({api, etcd}, peer_url);
 }
 
-Result<std::string> cluster_version(Node& node, const ApiAccess& access) {
+Result<std::string> cluster_version(KubeadmNode& node, const ApiAccess& access) {
   const auto config = read_kubeadm_config(node, access);
   if (!config) return fail(config.error());
   return reconcile::text_at(config->cluster, "kubernetesVersion");
 }
 
 // The rest of the text stays as people have written it.
-Result<void> set_cluster_version(Node& node, const ApiAccess& access, const std::string& version) {
+Result<void> set_cluster_version(KubeadmNode& node, const ApiAccess& access, const std::string& version) {
   auto config = read_kubeadm_config(node, access);
   if (!config) return fail(config.error());
   const auto former = reconcile::text_at(config->cluster, "kubernetesVersion");

@@ -37,7 +37,7 @@ void prepare_process(const given::NodeSettings& settings) {
 }
 // NOLINTEND(concurrency-mt-unsafe)
 
-Result<OpenFile> take_turn(Node& node) {
+Result<OpenFile> take_turn(KubeadmNode& node) {
   constexpr auto lock = "/run/endstate-kubeadm.lock";
   constexpr std::chrono::seconds pause{1}, patience{1800};
   OpenFile file(::open(lock, O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -76,7 +76,7 @@ Result<void> run_own_step(Steps& steps, const std::string& name, const std::stri
 
 using RestoreStep = Result<Report> (Steps::*)(const given::RestoreRequest&);
 
-Result<void> run_restore_step(Node& node, Steps& steps, RestoreStep step) {
+Result<void> run_restore_step(KubeadmNode& node, Steps& steps, RestoreStep step) {
   reconcile::Pool pool;
   const auto request = reconcile::decode<given::RestoreRequest>(std::string(std::istreambuf_iterator<char>(std::cin), {}), pool);
   if (!request) return fail(request.error());
@@ -92,7 +92,7 @@ Result<void> run_restore_step(Node& node, Steps& steps, RestoreStep step) {
 }  // namespace
 
 int step_command(const Words& words) {
-  Node node;
+  KubeadmNode node;
   Steps steps(node, [&](const Change& change) { return carry_out(node, change); });
   const std::map<std::string, RestoreStep> of_restore{{"look", &Steps::look},
                                                       {"unpack", &Steps::unpack},
@@ -112,7 +112,7 @@ int step_command(const Words& words) {
 }
 
 int leave_etcd_command(const Words& words) {
-  Node node;
+  KubeadmNode node;
   const auto client = node.read(words.at(2));
   return exit_code_of(client ? leave_etcd(node, {words[1], client->value_or("")}, words[0]) : fail(client.error()));
 }

@@ -6,9 +6,9 @@ namespace endstate::agent::kubeadm {
 namespace {
 
 // Keeps the first error.
-class FactReader {
+class NodeFileReader {
  public:
-  explicit FactReader(const Node& node) : node_(node) {}
+  explicit NodeFileReader(const KubeadmNode& node) : node_(node) {}
 
   std::optional<std::string> read(std::string_view path) { return take(node_.read(std::string(path))); }
   bool has(const std::string& path) { return take(node_.has(path)); }
@@ -29,10 +29,10 @@ class FactReader {
     return std::move(result).value_or(T());
   }
 
-  const Node& node_;
+  const KubeadmNode& node_;
 };
 
-MemberJournal journal_of(FactReader& files) {
+MemberJournal journal_of(NodeFileReader& files) {
   const auto read = [&](const char* name) { return files.read(in(at::journal, name)); };
   const auto version = read(entry::version).value_or("");
   const auto upgrading = read(entry::upgrading);
@@ -67,8 +67,8 @@ std::optional<std::string> NodeFacts::manifest(const std::string& name) const {
   return std::nullopt;
 }
 
-Result<NodeFacts> observe(const Node& node) {
-  FactReader files(node);
+Result<NodeFacts> observe(const KubeadmNode& node) {
+  NodeFileReader files(node);
   NodeFacts out;
   out.settings = given::settings_in(files.read(given::settings_file).value_or(""));
   out.shared_files = files.read(given::keys_file).transform(shared_files_in);

@@ -44,6 +44,6 @@ struct NodeFacts {
   std::string member_folder() const { return in(data_folder, "member"); }
 };
 
-Result<NodeFacts> observe(const Node& node);
+Result<NodeFacts> observe(const KubeadmNode& node);
 
 }  // namespace endstate::agent::kubeadm

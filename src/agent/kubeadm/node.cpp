@@ -22,21 +22,21 @@ reconcile::Error path_error(const std::error_code& error, std::string_view doing
 
 Words lines_in(std::string_view text) { return std::views::split(text, '\n') | std::ranges::to<Words>(); }
 
-Result<bool> Node::has(const std::string& path) const {
+Result<bool> KubeadmNode::has(const std::string& path) const {
   std::error_code error;
   const auto status = fs::status(outside(path), error);
   if (!fs::status_known(status)) return fail(path_error(error, "look at", path));
   return fs::exists(status);
 }
 
-Result<std::optional<std::string>> Node::read(const std::string& path) const {
+Result<std::optional<std::string>> KubeadmNode::read(const std::string& path) const {
   const OpenFile file(::open(outside(path).c_str(), O_RDONLY | O_CLOEXEC));
   if (file.descriptor() >= 0) return file.content();
   if (errno == ENOENT || errno == ENOTDIR) return std::nullopt;
   return fail(path_error({errno, std::generic_category()}, "read", path));
 }
 
-Result<Words> Node::list(const std::string& folder) const {
+Result<Words> KubeadmNode::list(const std::string& folder) const {
   Words out;
   std::error_code error;
   for (fs::directory_iterator next(outside(folder), error); !error && next != fs::directory_iterator(); next.increment(error))
@@ -46,7 +46,7 @@ Result<Words> Node::list(const std::string& folder) const {
   return out;
 }
 
-Result<Exit> Node::run(const Words& words, const std::string& log) {
+Result<Exit> KubeadmNode::run(const Words& words, const std::string& log) {
   constexpr std::chrono::minutes longest_program{30};
   const auto input = OpenFile::in_memory(), errors = OpenFile::in_memory();
   const auto output =
@@ -64,7 +64,7 @@ Result<Exit> Node::run(const Words& words, const std::string& log) {
   return Exit{WIFEXITED(*status) ? WEXITSTATUS(*status) : 128 + WTERMSIG(*status), output.content(), errors.content()};
 }
 
-Result<HttpReply> Node::call(const HttpRequest& request) {
+Result<NodeReply> KubeadmNode::call(const NodeRequest& request) {
   const auto client = OpenFile::in_memory(request.client_pem), body = OpenFile::in_memory(request.body), reply = OpenFile::in_memory();
   Words words{"curl", "--silent", "--show-error", "--noproxy", "*", "--max-time", "15", "--write-out", "%{http_code}"};
   words.append_range(Words{"--retry", std::to_string(request.retries), "--retry-connrefused", "--output", reply.path()});
@@ -72,15 +72,15 @@ Result<HttpReply> Node::call(const HttpRequest& request) {
   if (!request.client_pem.empty()) words.append_range(Words{"--cert", client.path()});
   if (!request.body.empty()) words.append_range(Words{"--header", "Content-Type: application/json", "--data-binary", "@" + body.path()});
   words.append_range(Words{"--request", request.method, "--url", request.url});
-  const auto ended = Node::run(words);
+  const auto ended = KubeadmNode::run(words);
   if (!ended) return fail(ended.error());
   if (ended->code != 0) return fail(Code::unavailable, request.url + ": " + ended->errors.substr(0, ended->errors.find('\n')));
-  HttpReply out{.body = reply.content()};
+  NodeReply out{.body = reply.content()};
   std::from_chars(ended->output.data(), ended->output.data() + ended->output.size(), out.status);
   return out;
 }
 
-std::vector<int> Node::processes_with(const std::string& word) {
+std::vector<int> KubeadmNode::processes_with(const std::string& word) {
   std::vector<int> out;
   std::error_code ignored;  // processes end meanwhile
   const auto own_network = fs::read_symlink("/proc/1/ns/net", ignored);
@@ -95,8 +95,8 @@ std::vector<int> Node::processes_with(const std::string& word) {
   return out;
 }
 
-void Node::terminate(int process) { ::kill(process, SIGTERM); }
+void KubeadmNode::terminate(int process) { ::kill(process, SIGTERM); }
 
-void Node::sleep(std::chrono::seconds time) { std::this_thread::sleep_for(time); }
+void KubeadmNode::sleep(std::chrono::seconds time) { std::this_thread::sleep_for(time); }
 
 }  // namespace endstate::agent::kubeadm

@@ -16,23 +16,23 @@ struct Exit {
   int code = 0;
   std::string output{}, errors{};
 };
-struct HttpRequest {
+struct NodeRequest {
   std::string url, method = "GET", body{};
   std::string ca_file{};  // empty: the server is on this host, and isn't checked
   std::string client_pem{};
   int retries = 0;
 };
-struct HttpReply {
+struct NodeReply {
   int status = 0;
   std::string body{};
 };
 
-class Node {
+class KubeadmNode {
  public:
-  explicit Node(std::string root = {}) : root_(std::move(root)) {}
-  Node(const Node&) = delete;
-  Node& operator=(const Node&) = delete;
-  virtual ~Node() = default;
+  explicit KubeadmNode(std::string root = {}) : root_(std::move(root)) {}
+  KubeadmNode(const KubeadmNode&) = delete;
+  KubeadmNode& operator=(const KubeadmNode&) = delete;
+  virtual ~KubeadmNode() = default;
 
   std::string outside(const std::string& path) const { return root_ + path; }
   // What isn't there is no error. All else is, so that nothing unknown counts as absent.
@@ -42,7 +42,7 @@ class Node {
 
   // With a `log`, all that it prints goes to that file, too. It fails only if the program can't be started or doesn't end.
   virtual Result<Exit> run(const Words& words, const std::string& log = {});
-  virtual Result<HttpReply> call(const HttpRequest& request);
+  virtual Result<NodeReply> call(const NodeRequest& request);
   // Those in the host's own network whose command line has this word: others may be of a Hosted cluster.
   virtual std::vector<int> processes_with(const std::string& word);
   virtual void terminate(int process);

@@ -6,7 +6,7 @@ using namespace endstate::agent::kubeadm::testing;
 TEST_CASE("a call tells an answer from none", "[member]") {
   World world;
   const auto etcd = in_plain(url_of(world.add_member().address, "2379"));
-  Node node;
+  KubeadmNode node;
   CHECK_THAT(node.call({etcd + "/v3/kv/range", "POST", R"({"key":"YQ=="})"}).value().body, Catch::Contains(R"("count":"1")"));
   CHECK(node.call({etcd + "/nothing"}).value().status == 404);
   world.first().reinstall();

@@ -25,7 +25,7 @@ std::string version_of(const StaticPod& api_server) {
 }
 
 // A backup from before an upgrade names the old version, with which a new member would join. Each member tries, and the first wins.
-bool name_version(Node& node, const StaticPod& api_server) {
+bool name_version(KubeadmNode& node, const StaticPod& api_server) {
   const auto admin = access_by(node, at::admin_conf);
   for (int tries = 0; admin && tries < 10; ++tries) {
     if (set_cluster_version(node, {local_url_of(api_server), admin->client_pem, true}, version_of(api_server))) return true;

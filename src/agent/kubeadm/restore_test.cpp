@@ -15,8 +15,8 @@ struct BackedUp : World {
   void back_up() {
     write(first());
     saved = writes;
-    const auto ended =
-        Node().run({etcd_program("etcdctl"), "--endpoints", in_plain(url_of(first().address, "2379")), "snapshot", "save", snapshot});
+    const auto ended = KubeadmNode().run(
+        {etcd_program("etcdctl"), "--endpoints", in_plain(url_of(first().address, "2379")), "snapshot", "save", snapshot});
     REQUIRE(ended->code == 0);
   }
   bool restore(const std::vector<PlayedHost*>& all) {

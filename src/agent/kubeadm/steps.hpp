@@ -13,7 +13,7 @@ using Report = std::map<std::string, std::string>;  // what a step has found, by
 class Steps {
  public:
   using Actor = std::function<Result<void>(const Change&)>;
-  Steps(Node& node, Actor actor) : node_(node), actor_(std::move(actor)) {}
+  Steps(KubeadmNode& node, Actor actor) : node_(node), actor_(std::move(actor)) {}
 
   // For the hooks and services of manifests/kubeadm/packages.yaml.
   Result<void> note(const std::string& version);
@@ -46,7 +46,7 @@ class Steps {
   Result<void> try_joining();
   bool is_active(const std::string& unit);
 
-  Node& node_;
+  KubeadmNode& node_;
   Actor actor_;
 };
 

@@ -46,13 +46,13 @@ inline std::string replaced(std::string text, std::string_view from, std::string
 inline std::string in_plain(const std::string& text) { return replaced(text, "https://", "http://"); }
 
 // Not by curl, which would take half of the time.
-inline Result<HttpReply> call_etcd(const std::string& url, const std::string& body) {
+inline Result<NodeReply> call_etcd(const std::string& url, const std::string& body) {
   const auto plain = in_plain(url), path = plain.substr(plain.find(":2379/") + 5);
   httplib::Client client(plain.substr(0, plain.size() - path.size()));
   if (path.starts_with("/v3/kv/")) client.set_read_timeout(1);  // a member that has just joined may drop it, and it can be repeated
   const auto reply = body.empty() ? client.Get(path) : client.Post(path, in_plain(body), "application/json");
   if (!reply) return fail(Code::unavailable, url + " doesn't answer");
-  return HttpReply{reply->status, replaced(reply->body, "http://", "https://")};
+  return NodeReply{reply->status, replaced(reply->body, "http://", "https://")};
 }
 
 // Returns null unless etcd has done it.
@@ -63,7 +63,7 @@ inline json ask_etcd(const std::string& address, const std::string& path, const 
 
 struct World;
 
-class PlayedHost : public Node {
+class PlayedHost : public KubeadmNode {
  public:
   PlayedHost(World& all, const std::string& folder, int number);
 
@@ -94,7 +94,7 @@ class PlayedHost : public Node {
   Words secrets() const;  // the keys and databases that it has
 
   Result<Exit> run(const Words& words, const std::string& log = {}) override;
-  Result<HttpReply> call(const HttpRequest& request) override;
+  Result<NodeReply> call(const NodeRequest& request) override;
   std::vector<int> processes_with(const std::string& word) override {
     const bool runs = word == "--data-dir=" + data ? runs_etcd() : word.ends_with("scheduler.conf");
     return runs ? std::vector{1} : std::vector<int>();

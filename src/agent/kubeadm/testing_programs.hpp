@@ -5,7 +5,7 @@
 namespace endstate::agent::kubeadm::testing {
 
 inline PlayedHost::PlayedHost(World& all, const std::string& folder, int number)
-    : Node(std::format("{}/h{}", folder, number)), name(std::format("h{}", number)), world_(all) {}
+    : KubeadmNode(std::format("{}/h{}", folder, number)), name(std::format("h{}", number)), world_(all) {}
 
 inline void PlayedHost::prepare() {
   address = std::format("127.{}.{}.{}", 64 + (::getpid() / 256 % 128), ::getpid() % 256, ++world_.addresses);
@@ -49,7 +49,7 @@ inline void PlayedHost::run_restore_pod() {
   Words words = pod["initContainers"][0]["command"];
   for (auto& word : words) word = replaced(word, "/work/", folder + "/");
   words[0] = etcd_program("etcdutl");
-  const auto ended = Node::run(words).value();
+  const auto ended = KubeadmNode::run(words).value();
   INFO(ended.errors);
   REQUIRE(ended.code == 0);
   fs::create_directory(folder + "/done");
@@ -57,7 +57,7 @@ inline void PlayedHost::run_restore_pod() {
 
 // ---- the API server ----
 
-inline Result<HttpReply> PlayedHost::call(const HttpRequest& request) {
+inline Result<NodeReply> PlayedHost::call(const NodeRequest& request) {
   if (request.url.contains(":2379/")) {
     const auto reply = call_etcd(request.url, request.body);
     return request.url.ends_with("/remove") && fails_here() ? fail(Code::unavailable, "the answer is lost") : reply;
@@ -73,7 +73,7 @@ inline Result<HttpReply> PlayedHost::call(const HttpRequest& request) {
           url_of(host.address, "2379");
   } else if (path.starts_with("/api/v1/nodes/")) {
     if ((request.method == "DELETE" ? world_.nodes.erase(last) : world_.nodes.count(last)) == 0)
-      return HttpReply{404, R"({"reason":"NotFound"})"};
+      return NodeReply{404, R"({"reason":"NotFound"})"};
   } else if (last == "secrets") {
     const auto token = json::parse(request.body)["stringData"];
     world_.tokens.insert(token.value("token-id", "") + "." + token.value("token-secret", ""));
@@ -83,7 +83,7 @@ inline Result<HttpReply> PlayedHost::call(const HttpRequest& request) {
   } else if (last == "kubeadm-config") {
     out["data"]["ClusterConfiguration"] = "kind: ClusterConfiguration\nkubernetesVersion: " + world_.version;
   }
-  return HttpReply{200, out.dump()};
+  return NodeReply{200, out.dump()};
 }
 
 // ---- kubeadm ----
