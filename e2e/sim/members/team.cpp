@@ -214,6 +214,8 @@ void MemberTeam::mend() {
     site.patch(resource_of<api::Machine>, name, annotation(api::annotation::force_delete, "the server is gone"));
     site.remove(resource_of<api::Machine>, name);
   }
+  // A member may have begun a new minor version just as an older one was released. It can't go back, and the Cluster says so.
+  needs_new_version_ = needs_new_version_ || minor_in(stage_.truth.wanted["kubeadm"]) < newest_minor();
   if (is_behind && needs_new_version_ && stage_.now() > quiet_ + std::chrono::minutes(15)) release(newest_minor());
   replace_deleted_members();
 }
