@@ -47,7 +47,8 @@ inline void PlayedHost::run_restore_pod() {
   const auto folder = outside(pod["volumes"][0]["hostPath"]["path"]);
   if (fs::exists(folder + "/done") || !fs::exists(folder + "/etcd.db")) return;
   Words words = pod["initContainers"][0]["command"];
-  for (auto& word : words) word = replaced(word, "/work/", folder + "/");
+  const auto mounted = in(folder, "");
+  for (auto& word : words) word = replaced(word, "/work/", mounted);
   words[0] = etcd_program("etcdutl");
   const auto ended = KubeadmNode::run(words).value();
   INFO(ended.errors);
