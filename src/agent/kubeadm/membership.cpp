@@ -90,7 +90,7 @@ std::string registration_of(const given::NodeSettings& settings, std::string_vie
   return "---\n" + out.dump() + "\n";
 }
 
-bool has_remains_of_attempt(const NodeFacts& facts) { return facts.journal.is_joining || facts.journal.left; }
+bool has_remains_of_attempt(const NodeFacts& facts) { return facts.journal.is_joining; }
 
 Result<bool> must_join(const NodeFacts& facts) {
   if (facts.has_joined()) return false;
@@ -102,7 +102,7 @@ Result<bool> must_join(const NodeFacts& facts) {
 }
 
 Changes plan_join(const NodeFacts& facts, const JoinToken& token) {
-  Changes out{WriteFile{in(at::journal, entry::joining)}};
+  Changes out{Remove{{in(at::journal, entry::left)}}, WriteFile{in(at::journal, entry::joining)}};
   if (facts.founds_cluster())
     out.emplace_back(RunKubeadm{{"init", "--config", in(at::journal, entry::first_config), "--skip-token-print",
                                  "--ignore-preflight-errors", facts.settings.ignored_checks}});

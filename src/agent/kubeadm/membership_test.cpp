@@ -107,6 +107,7 @@ TEST_CASE("a host keeps its data and keys unless another member has let it go", 
   }
   SECTION("without its kubelet's kubeconfig") {
     fs::remove(host.outside(at::kubelet_conf));
+    if (GENERATE(false, true)) host.put(in(at::journal, entry::left), "");  // of an earlier life
     CHECK_THAT(host.steps.join().error().message, Contains("put that back"));
   }
   CHECK(host.secrets().size() == had);
