@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -31,7 +32,10 @@ Result<bool> KubeadmNode::has(const std::string& path) const {
 
 Result<std::optional<std::string>> KubeadmNode::read(const std::string& path) const {
   const OpenFile file(::open(outside(path).c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.descriptor() >= 0) return file.content();
+  if (file.descriptor() >= 0) {
+    auto text = file.content();  // it also ends at an error
+    if (char next = 0; ::pread(file.descriptor(), &next, 1, std::ssize(text)) >= 0) return text;
+  }
   if (errno == ENOENT || errno == ENOTDIR) return std::nullopt;
   return fail(path_error({errno, std::generic_category()}, "read", path));
 }

@@ -12,3 +12,10 @@ TEST_CASE("a call tells an answer from none", "[member]") {
   world.first().reinstall();
   CHECK_THAT(node.call({etcd + "/version"}).error().message, Catch::Contains("curl: (7)"));
 }
+
+TEST_CASE("a file that can't be read isn't taken for an empty one", "[member]") {
+  World world;
+  auto& host = world.add_host();
+  host.put(in(in(at::journal, entry::version), "makes it a folder"), "");
+  CHECK_THAT(host.steps.check("1.35.2").error().message, Catch::Contains("can't read /var/lib/endstate-kubeadm/version"));
+}
