@@ -73,6 +73,19 @@ bool is_confirmed(const api::ClusterAddon& settings, const std::string& loss, co
   return false;
 }
 
+// A version that is replaced before its end may have deleted an object that the status still lists. Returns nullopt until it is known.
+std::optional<bool> is_deleted(AddonPass& pass, const api::AddonObject& o) {
+  const auto* kind = pass.kind_of(o);
+  if (kind == nullptr) return false;
+  const auto* fact = pass.ask({.id = "is deleted: " + o.api_version.str() + " " + text_of(o),
+                               .resource = kind->resource,
+                               .name_space = o.name_space.str(),
+                               .name = o.name.str(),
+                               .max_age = std::chrono::seconds(3)});
+  if (fact == nullptr) return std::nullopt;
+  return !fact->body && fact->body.error().code == reconcile::Code::not_found;
+}
+
 // Returns what runs the add-on's pods, if the change leaves nothing that does.
 std::vector<const api::AddonObject*> last_pods(const api::AddonStatus& status, const Dependents& dependents, WantedObjects after,
                                                WantedObjects before) {
@@ -94,8 +107,12 @@ bool may_lose(AddonPass& pass, api::AddonStatus& status, WantedObjects after, Wa
   if (std::ranges::any_of(status.objects, is_lost) && !dependents.read(pass, status)) return false;
   const bool is_rollback = pass.is_rollback(status);
   const auto& settings = *in_force(*pass.s.cluster, status.name);
-  const auto may_go = [&](const api::AddonObject& o) { return is_confirmed(settings, text_of(o), dependents.claim_uids(o), status); };
-  bool may_lose_claims = true, may_lose_pods = true;
+  bool may_lose_claims = true, may_lose_pods = true, is_known = true;
+  const auto may_go = [&](const api::AddonObject& o) {
+    const auto deleted = is_deleted(pass, o);
+    is_known = is_known && deleted.has_value();
+    return deleted.value_or(true) || is_confirmed(settings, text_of(o), dependents.claim_uids(o), status);
+  };
   for (auto& o : status.objects) {
     if (!is_lost(o) || dependents.claim_uids(o).empty()) continue;
     if (is_rollback)
@@ -105,7 +122,8 @@ bool may_lose(AddonPass& pass, api::AddonStatus& status, WantedObjects after, Wa
   }
   if (!is_rollback && status.rollout)
     for (const auto* o : last_pods(status, dependents, after, before)) may_lose_pods = may_go(*o) && may_lose_pods;
-  if (status.unconfirmed.empty()) return true;
+  if (!is_known) status.unconfirmed.clear();  // a part of the list would be confirmed in vain
+  if (status.unconfirmed.empty()) return is_known;
   std::string text = may_lose_pods     ? "PersistentVolumeClaims"
                      : may_lose_claims ? "all its pods"
                                        : "PersistentVolumeClaims and all its pods";

@@ -35,11 +35,12 @@ struct GatedAddon {
     auto& meta = live[plural].emplace_back(reconcile::ObjectMeta{.name = uid, .name_space = "shop", .uid = uid});
     meta.owner_references.edit().push_back(owner);
   }
-  // The first pass asks, and the second one has the answers.
+  std::map<std::string, reconcile::Code> errors;  // of reading one object, by plural
+  // Each pass has the answers to the one before it.
   bool admits() {
     auto memory = std::make_shared<reconcile::Memory>();
     bool is_removed = false;
-    for (int round = 0; round < 2; ++round) {
+    for (int round = 0; round < 3; ++round) {
       const addons::AddonsSnapshot s{.cluster = std::make_shared<v1alpha1::Cluster>(cluster), .memory = memory, .kinds = &kinds};
       addons::AddonPass pass(s);
       status.unconfirmed.clear();
@@ -50,6 +51,8 @@ struct GatedAddon {
       CHECK(pass.plan.actions.empty());
       for (const auto& query : pass.plan.queries) {
         auto& fact = memory->facts[query.id] = {};
+        if (const auto error = errors.find(std::string(query.resource->plural)); error != errors.end() && !query.name.empty())
+          fact.body = reconcile::fail(error->second, "no");
         for (const auto& meta : live[std::string(query.resource->plural)])
           fact.items.push_back(std::make_shared<reconcile::ObjectMeta>(meta));
       }
@@ -75,6 +78,18 @@ TEST_CASE_METHOD(GatedAddon, "the deletion of what owns a claim waits for its co
   cluster.status.control_plane.addons[0].confirm_deletion = status.unconfirmed;
   CHECK(admits());
   CHECK_FALSE(addons::stays(status.objects[0]));
+}
+
+TEST_CASE_METHOD(GatedAddon, "what an unfinished version has deleted needs no second confirmation", "[addons]") {
+  after.erase(after.begin(), after.begin() + 2);
+  give("persistentvolumeclaims", "claim", {"db.example/v1", "Database", "a"});  // the garbage collector is late
+  const bool is_gone = GENERATE(true, false);
+  errors["databases"] = is_gone ? reconcile::Code::not_found : reconcile::Code::unavailable;
+  REQUIRE_FALSE(admits());
+  REQUIRE(status.unconfirmed.size() == (is_gone ? 1 : 2));
+  CHECK_THAT(status.unconfirmed.back().str(), Catch::StartsWith("Deployment shop/a"));
+  errors["deployments"] = reconcile::Code::not_found;
+  CHECK(admits() == is_gone);
 }
 
 TEST_CASE_METHOD(GatedAddon, "a confirmation that stays in Git holds for no other loss", "[addons]") {
