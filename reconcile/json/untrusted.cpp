@@ -1,18 +1,24 @@
 #include "reconcile/json/untrusted.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace reconcile {
+namespace {
 
+bool has_more_levels(const nlohmann::json& value, int levels) {
+  const auto is_too_deep = [&](const nlohmann::json& part) { return levels == 0 || has_more_levels(part, levels - 1); };
+  return value.is_structured() && std::any_of(value.begin(), value.end(), is_too_deep);
+}
+
+}  // namespace
+
+// The library parses and destroys without recursion. Its parser with a callback takes quadratic time for a long list.
 nlohmann::json parse_untrusted(std::string_view text, int max_depth) {
   using nlohmann::json;
-  bool too_deep = false;
-  const auto limit = [&](int depth, json::parse_event_t, json&) {
-    too_deep = too_deep || depth > max_depth;
-    return !too_deep;
-  };
-  json parsed = json::parse(text, limit, false);
-  return too_deep ? json(json::value_t::discarded) : parsed;
+  json parsed = json::parse(text, nullptr, false);
+  if (has_more_levels(parsed, max_depth)) return json::value_t::discarded;
+  return parsed;
 }
 
 std::string text_at(const nlohmann::json& object, std::string_view key) {

@@ -11,6 +11,7 @@ TEST_CASE("untrusted JSON is discarded if it is invalid or nested too deeply", "
   CHECK(parse_untrusted(R"({"a":)", 2).is_discarded());
   CHECK(parse_untrusted("", 2).is_discarded());
   CHECK(parse_untrusted(std::string(1'000'000, '['), 16).is_discarded());
+  CHECK(parse_untrusted(std::string(1'000'000, '[') + std::string(1'000'000, ']'), 16).is_discarded());
 }
 
 TEST_CASE("a text is read from untrusted JSON whatever that is", "[json]") {
