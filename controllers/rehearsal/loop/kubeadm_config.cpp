@@ -14,7 +14,7 @@ reconcile::Result<std::string> etcd_tag_in(const reconcile::Result<std::string>&
   reconcile::Pool pool;
   const auto map = reconcile::decode<reconcile::ConfigMap>(*kubeadm_config, pool);
   if (!map) return reconcile::fail(map.error());
-  auto text = reconcile::yaml_to_json(map->data.get("ClusterConfiguration"));
+  auto text = reconcile::yaml_config_to_json(map->data.get("ClusterConfiguration"));
   if (!text) return text;
   const auto all = reconcile::parse_untrusted(*text, deepest_configuration);
   if (!all.is_object()) return reconcile::fail(reconcile::Code::invalid, "there is no ClusterConfiguration");

@@ -10,6 +10,7 @@ TEST_CASE("etcd's version in kubeadm-config is a tag, absent, or unknown", "[reh
   };
   CHECK(tag_in("etcd:\n  local:\n    dataDir: /var/lib/etcd\n    imageTag: 3.6.11-0\n") == "3.6.11-0");
   CHECK(tag_in("etcd:\n  local:\n    dataDir: /var/lib/etcd\n") == "");
+  CHECK(tag_in("apiServer: {extraArgs: &same []}\nscheduler: {extraArgs: *same}\netcd: {local: {imageTag: 3.6.11-0}}\n") == "3.6.11-0");
   CHECK(tag_in("etcd: [") == "unknown");
   CHECK(tag_in("") == "unknown");
 }
