@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "reconcile/base/strings.hpp"
+#include "src/agent/kubeadm/paths.hpp"
 
 namespace endstate::agent {
 
@@ -22,7 +23,8 @@ std::vector<api::PackageReport> leftovers_of(const ConvergeInput& in) {
   for (const auto& skipped : in.journal.skipped) add(skipped.slot, skipped.message.str());
   if (!in.seen.member_data.empty()) add("control-plane", "the host still has " + in.seen.member_data + " of a control plane");
   if (in.seen.has_kept_copies)
-    add("control-plane-copy", std::string(kept_folder) + " has a copy of etcd's data or of the cluster's keys: move it away, or delete it");
+    add("control-plane-copy",
+        std::string(kubeadm::at::kept) + " has a copy of etcd's data or of the cluster's keys: move it away, or delete it");
   return left;
 }
 

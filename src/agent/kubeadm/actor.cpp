@@ -11,6 +11,7 @@
 #include "reconcile/base/strings.hpp"
 #include "src/agent/kubeadm/api.hpp"
 #include "src/agent/kubeadm/paths.hpp"
+#include "src/common/lines.hpp"
 #include "src/common/programs.hpp"
 
 namespace endstate::agent::kubeadm {
@@ -21,7 +22,7 @@ using std::filesystem::path;
 
 // The end of kubeadm's output is advice and a stack.
 std::string cause_in(const std::string& log) {
-  const auto lines = lines_in(log);
+  const auto lines = lines_of(log);
   const auto check = std::ranges::find_if(lines, [](const auto& line) { return line.contains("[ERROR"); });
   const auto last = std::ranges::find_last_if(
       lines, [](const auto& line) { return reconcile::lower(line).contains("error") && !line.contains("stack trace"); });
@@ -87,6 +88,11 @@ class NodeActor {
   Result<void> operator()(const RunProgram& c) const {
     const auto done = ended_well(node_.run(c.words), c.words.front());
     return c.may_fail ? Result<void>() : done;
+  }
+  Result<void> operator()(const StopKubelet& /*change*/) const {
+    constexpr int no_such_unit = 5;
+    const auto ended = node_.run({"systemctl", "stop", "kubelet.service"});
+    return ended && ended->code == no_such_unit ? Result<void>() : ended_well(ended, "systemctl stop kubelet");
   }
   Result<void> operator()(const RunKubeadm& c) const {
     Words words{"kubeadm"};
@@ -166,7 +172,7 @@ class NodeActor {
     for (const auto& name : node_.list(logs).value_or(Words())) {
       if (!name.starts_with("kube-system_" + pod)) continue;
       const auto text = node_.read(in(in(logs, name), "restore/0.log")).value_or(std::nullopt).value_or("");
-      for (const auto& line : lines_in(text))
+      for (const auto& line : lines_of(text))
         if (line.contains("Error:") || line.contains("fatal") || line.contains("panic")) out = line;
     }
     return out;

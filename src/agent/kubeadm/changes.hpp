@@ -32,6 +32,7 @@ struct RunProgram {
   Words words;
   bool may_fail = false;
 };
+struct StopKubelet {};  // nothing happens if it has no unit
 struct RunKubeadm {
   Words words;
   bool may_fail = false;
@@ -57,8 +58,8 @@ struct AwaitApiServer {
   std::string url, otherwise;  // the second is the error
 };
 
-using Change = std::variant<WriteFile, MakeFolder, Remove, Move, Copy, Flush, RunProgram, RunKubeadm, CallApi, LeaveEtcd, Terminate,
-                            AwaitExit, AwaitRestorePod, AwaitApiServer>;
+using Change = std::variant<WriteFile, MakeFolder, Remove, Move, Copy, Flush, RunProgram, StopKubelet, RunKubeadm, CallApi, LeaveEtcd,
+                            Terminate, AwaitExit, AwaitRestorePod, AwaitApiServer>;
 using Changes = std::vector<Change>;
 
 }  // namespace endstate::agent::kubeadm

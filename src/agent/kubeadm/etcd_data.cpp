@@ -28,7 +28,7 @@ FateOfData fate_of_data(const NodeFacts& facts) {
 }
 
 Result<Changes> plan_removal_of_data(const NodeFacts& facts, const std::string& copy) {
-  const RunProgram stop{{"systemctl", "stop", "kubelet"}, true};  // or it would start etcd again, which makes new data
+  const StopKubelet stop;  // or it would start etcd again, which makes new data
   Changes out;
   switch (fate_of_data(facts)) {
     case FateOfData::unknown:

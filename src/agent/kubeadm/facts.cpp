@@ -1,6 +1,7 @@
 #include "src/agent/kubeadm/facts.hpp"
 
 #include <filesystem>
+#include <ranges>
 
 namespace endstate::agent::kubeadm {
 namespace {
@@ -59,6 +60,21 @@ std::uint64_t bytes_below(const std::string& folder) {
   return out;
 }
 
+// kubeadm writes a new manifest, and then moves the old one into a folder of copies, which changes that folder's time.
+std::set<std::string> edited_after_upgrade(const KubeadmNode& node, const NodeFacts& facts) {
+  constexpr std::chrono::seconds copy_takes{30};  // if that folder is on another disk
+  const auto time_of = [&](const std::string& path) {
+    std::error_code gone;
+    return std::filesystem::last_write_time(node.outside(path), gone);  // or else the earliest time
+  };
+  auto last = time_of(in(at::journal, entry::upgrading));
+  for (const auto& name : facts.in_copies) last = std::max(last, time_of(in(at::kubeadm_copies, name)));
+  std::set<std::string> out;
+  for (const auto& name : std::views::keys(facts.manifests))
+    if (time_of(in(at::manifests, name)) > last + copy_takes) out.insert(name);
+  return out;
+}
+
 }  // namespace
 
 std::optional<std::string> NodeFacts::manifest(const std::string& name) const {
@@ -93,6 +109,7 @@ Result<NodeFacts> observe(const KubeadmNode& node) {
   out.in_pods = files.list(in(at::kubelet, "pods"));
   out.in_copies = files.list(at::kubeadm_copies);
   out.in_revival = files.list(at::revival);
+  out.edited_after_upgrade = edited_after_upgrade(node, out);
   if (files.error) return fail(*files.error);
   return out;
 }

@@ -28,7 +28,8 @@ struct NodeFacts {
   given::NodeSettings settings;
   std::optional<std::vector<SharedFile>> shared_files;
   MemberJournal journal;
-  Files manifests, stopped;  // of the four components
+  Files manifests, stopped;                    // of the four components
+  std::set<std::string> edited_after_upgrade;  // the manifests that are newer than all that the last run of kubeadm upgrade has left
   bool has_kubelet_conf = false;
   std::string ca;
   std::string data_folder;

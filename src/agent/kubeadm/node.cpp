@@ -21,8 +21,6 @@ reconcile::Error path_error(const std::error_code& error, std::string_view doing
   return {Code::unavailable, std::format("can't {} {}: {}", doing, path, error.message())};
 }
 
-Words lines_in(std::string_view text) { return std::views::split(text, '\n') | std::ranges::to<Words>(); }
-
 Result<bool> KubeadmNode::has(const std::string& path) const {
   std::error_code error;
   const auto status = fs::status(outside(path), error);

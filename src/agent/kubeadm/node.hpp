@@ -53,6 +53,5 @@ class KubeadmNode {
 };
 
 reconcile::Error path_error(const std::error_code& error, std::string_view doing, std::string_view path);
-Words lines_in(std::string_view text);
 
 }  // namespace endstate::agent::kubeadm

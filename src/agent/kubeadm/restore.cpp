@@ -120,7 +120,7 @@ Changes plan_layout(const NodeFacts& facts, const RestoreRequest& request) {
   for (const auto& name : facts.in_revival)
     if (name != "config.yaml") earlier.paths.push_back(in(at::revival, name));
   Changes out{
-      RunProgram{{"systemctl", "stop", "kubelet.service"}, true},
+      StopKubelet{},
       MakeFolder{at::journal},
       WriteFile{in(at::revival, "config.yaml"), std::format("{}---\n{}\n---\n{}\n", registration_of(settings, "InitConfiguration", patches),
                                                             request.cluster_config.view(), request.kubelet_config.view())},
@@ -133,7 +133,7 @@ Changes plan_layout(const NodeFacts& facts, const RestoreRequest& request) {
                            init_phase({"control-plane", "all"})});
   for (const auto* file : component_files) out.emplace_back(stop_pod(file));
   out.append_range(Changes{Flush{}, WriteFile{backup, request.revived.str()}, init_phase({"kubelet-start"}),
-                           RunProgram{{"systemctl", "--quiet", "enable", "kubelet.service"}, true}});
+                           RunProgram{{"systemctl", "--quiet", "enable", "kubelet.service"}}});
   return out;
 }
 

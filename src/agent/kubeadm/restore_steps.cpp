@@ -1,6 +1,7 @@
 // The steps of a restore and of a revival.
 #include <algorithm>
 
+#include "controllers/common/image_tag.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/agent/kubeadm/api.hpp"
 #include "src/agent/kubeadm/membership.hpp"
@@ -18,8 +19,7 @@ std::string first_line_of(const Result<Exit>& ended) { return ended ? ended->out
 
 // An image's tag has "_" for the "+" of a version.
 std::string version_of(const StaticPod& api_server) {
-  auto tag = api_server.image().substr(0, api_server.image().find('@'));
-  tag.erase(0, tag.rfind(':') + 1);
+  std::string tag(cluster::tag_of_image(api_server.image()));
   std::ranges::replace(tag, '_', '+');
   return tag;
 }

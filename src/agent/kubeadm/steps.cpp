@@ -10,6 +10,7 @@
 #include "src/agent/kubeadm/etcd_data.hpp"
 #include "src/agent/kubeadm/membership.hpp"
 #include "src/agent/kubeadm/versions.hpp"
+#include "src/common/lines.hpp"
 
 namespace endstate::agent::kubeadm {
 namespace {
@@ -65,10 +66,13 @@ Result<void> Steps::check(const std::string& version) {
 // An upgrade by the distribution would replace the programs that the agent installs.
 Result<void> Steps::hold() {
   Changes plan;
-  if (!node_.run({"apt-mark", "--version"})) return {};
-  for (const char* program : {"kubeadm", "kubelet"})
-    if (const auto known = node_.run({"dpkg-query", "--show", program}); known && known->code == 0)
-      plan.emplace_back(RunProgram{{"apt-mark", "hold", program}});
+  if (const auto apt = node_.run({"apt-mark", "--version"}); !apt)
+    return apt.error().code == Code::not_found ? Result<void>() : fail(apt.error());
+  for (const char* program : {"kubeadm", "kubelet"}) {
+    const auto known = node_.run({"dpkg-query", "--show", program});
+    if (!known) return fail(known.error());
+    if (known->code == 0) plan.emplace_back(RunProgram{{"apt-mark", "hold", program}});
+  }
   return perform(plan);
 }
 
@@ -135,9 +139,9 @@ Result<void> Steps::end_safety_copy(const std::string& name) {
   const auto listed = node_.read(in(in(at::kept, name), originals_file));
   if (!listed) return fail(listed.error());
   if (!*listed || name.contains('/')) return fail(Code::not_found, "there is no copy " + name);
-  const bool has_originals = std::ranges::all_of(lines_in(**listed), [&](const std::string& path) {
+  const bool has_originals = std::ranges::all_of(lines_of(**listed), [&](const std::string& path) {
     std::error_code error;
-    return path.empty() || (std::filesystem::file_size(node_.outside(path), error) > 0 && !error);
+    return std::filesystem::file_size(node_.outside(path), error) > 0 && !error;
   });
   return perform(plan_end_of_safety_copy(name, has_originals, node_.has(at::may_drop_copy).value_or(false)));
 }

@@ -1,26 +1,24 @@
 #include "src/agent/kubeadm/versions.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <format>
 
+#include "controllers/common/minor.hpp"
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/common/lines.hpp"
 
 namespace endstate::agent::kubeadm {
 namespace {
 
-int minor_in(std::string_view version) {
-  version.remove_prefix(std::min(version.find('.') + 1, version.size()));
-  int out = 0;
-  std::from_chars(version.data(), version.data() + version.size(), out);
-  return out;
+bool goes_down(const NodeFacts& facts, const std::string& version) {
+  return cluster::minor_of(version) < cluster::minor_of(facts.journal.version);
 }
 
 // Returns the first lines that only one of them has.
 std::string difference(const std::string& before, const std::string& now) {
   constexpr int most_lines = 4;
-  const auto old_lines = lines_in(before), new_lines = lines_in(now);
+  const auto old_lines = lines_of(before), new_lines = lines_of(now);
   std::string out;
   int count = 0;
   for (const auto& [sign, these, others] : {std::tuple('<', &old_lines, &new_lines), std::tuple('>', &new_lines, &old_lines)})
@@ -50,17 +48,22 @@ Remove older_copies(const NodeFacts& facts) {
   return out;
 }
 
+// kubeadm puts the manifests back after a failure, but not if it is killed.
+bool is_of_killed_upgrade(const NodeFacts& facts, const std::string& manifest) {
+  return !facts.journal.runs_upgrade_to.empty() && !facts.edited_after_upgrade.contains(manifest);
+}
+
+Changes accept_manifest(const NodeFacts& facts, const std::string& name) {
+  const auto copy = in(in(at::journal, entry::manifests), name);
+  if (const auto manifest = facts.manifest(name)) return {WriteFile{copy, *manifest}};
+  return facts.journal.manifests.contains(name) ? Changes{Remove{{copy}}} : Changes();
+}
+
 }  // namespace
 
 Changes plan_acceptance(const NodeFacts& facts) {
   Changes out;
-  for (const auto* name : component_files) {
-    const auto copy = in(in(at::journal, entry::manifests), name);
-    if (const auto manifest = facts.manifest(name))
-      out.emplace_back(WriteFile{copy, *manifest});
-    else if (facts.journal.manifests.contains(name))
-      out.emplace_back(Remove{{copy}});
-  }
+  for (const auto* name : component_files) out.append_range(accept_manifest(facts, name));
   return out;
 }
 
@@ -76,13 +79,13 @@ Result<void> check_upgrade(const NodeFacts& facts, const std::string& version) {
   if (!facts.is_member() || journal.version == version) return {};
   if (facts.settings.endpoint.empty())
     return fail(Code::invalid, "this node runs a control plane, which wasn't adopted: run kubectl endstate adopt --control-plane");
-  if (minor_in(version) < minor_in(journal.version))
+  if (goes_down(facts, version))
     return fail(Code::invalid, std::format("a control plane can't go down from {} to {}: go on with the upgrade (kubectl endstate "
                                            "rollout retry)",
                                            journal.version, version));
   if (!facts.stopped.empty()) return fail(Code::conflict, "a restore of this member hasn't ended: run kubectl endstate restore again");
-  for (const auto& [name, accepted] : journal.manifests)  // kubeadm puts the manifests back after a failure, but not if it is killed
-    if (const auto now = facts.manifest(name).value_or(""); now != accepted && journal.runs_upgrade_to.empty())
+  for (const auto& [name, accepted] : journal.manifests)
+    if (const auto now = facts.manifest(name).value_or(""); now != accepted && !is_of_killed_upgrade(facts, name))
       return fail(Code::invalid, std::format("{} was edited by hand, and an upgrade would lose that:{} Put it into the ConfigMap "
                                              "kubeadm-config or a patch, and run: sh /etc/endstate/kubeadm/steps.sh accept",
                                              name, difference(accepted, now)));
@@ -106,7 +109,7 @@ Changes plan_upgrade(const NodeFacts& facts, const std::string& version, bool is
   }
   out.emplace_back(WriteFile{in(at::journal, entry::upgrading), version});
   // The cluster's configuration may have fields that the older kubelet doesn't know.
-  if (!facts.is_member() && minor_in(version) < minor_in(journal.version) && journal.saved_kubelets.contains(version)) {
+  if (!facts.is_member() && goes_down(facts, version) && journal.saved_kubelets.contains(version)) {
     out.append_range(copy_kubelet_files(saved_kubelet(version), at::kubelet));
     return out;
   }
@@ -133,7 +136,8 @@ Changes plan_end_of_upgrade(const NodeFacts& facts, const std::string& version) 
 Changes plan_after_failed_upgrade(const NodeFacts& facts) {
   if (facts.journal.runs_upgrade_to.empty() || facts.journal.runs_upgrade_to == facts.journal.version) return {};
   auto out = copy_kubelet_files(saved_kubelet(facts.journal.version), at::kubelet);
-  out.append_range(plan_acceptance(facts));
+  for (const auto* name : component_files)
+    if (is_of_killed_upgrade(facts, name)) out.append_range(accept_manifest(facts, name));
   out.append_range(Changes{older_copies(facts), Flush{}, WriteFile{in(at::journal, entry::upgrading)}});
   return out;
 }

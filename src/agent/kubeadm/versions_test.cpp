@@ -43,6 +43,41 @@ TEST_CASE("an upgrade is refused before it changes a member", "[member]") {
   CHECK_THAT(host.steps.check("1.35.2").error().message, Contains("wasn't adopted"));
 }
 
+TEST_CASE("an edit by hand after a killed upgrade isn't taken for kubeadm's", "[member]") {
+  World world;
+  auto& host = world.add_member();
+  const auto scheduler = in(at::manifests, "kube-scheduler.yaml");
+  for (int point = 0; !host.get(scheduler).contains("v1.35.2"); ++point) {
+    host.arm(Fault::killed, point);
+    REQUIRE_THROWS_AS(host.steps.upgrade("1.35.2"), Killed);
+  }
+  REQUIRE(host.steps.check("1.35.2"));
+  host.put(scheduler, host.get(scheduler) + "\n    - --v=3\n");
+  fs::last_write_time(host.outside(scheduler), fs::file_time_type::clock::now() + std::chrono::minutes(1));
+  if (GENERATE(false, true)) REQUIRE(host.steps.upgrade("1.35.1"));  // it is rolled back
+  const auto refused = host.steps.check("1.35.2");
+  REQUIRE_FALSE(refused);
+  CHECK_THAT(refused.error().message, Contains("kube-scheduler.yaml was edited by hand"));
+  REQUIRE(host.steps.accept());
+  CHECK(host.steps.check("1.35.2"));
+}
+
+TEST_CASE("only a program or a unit that a host doesn't have is passed over", "[member]") {
+  struct Answering : KubeadmNode {
+    Result<Exit> answer;
+    Result<Exit> run(const Words& /*words*/, const std::string& /*log*/) override { return answer; }
+  } node;
+  Steps steps{node, [&](const Change& change) { return carry_out(node, change); }};
+  node.answer = fail(Code::not_found, "no such file");
+  CHECK(steps.hold());
+  node.answer = fail(Code::unavailable, "no memory");
+  CHECK_FALSE(steps.hold());
+  node.answer = Exit{5};
+  CHECK(carry_out(node, StopKubelet{}));
+  node.answer = Exit{1};
+  CHECK_FALSE(carry_out(node, StopKubelet{}));
+}
+
 // These are the files that steps.sh of 0.2.0 has left after an upgrade, and after one that has failed.
 TEST_CASE("a worker goes back a minor version with the files that a stored package has kept", "[member]") {
   World world;

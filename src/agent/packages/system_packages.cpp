@@ -31,16 +31,6 @@ Result<std::string> run_package_tool(const Run& run, std::vector<std::string> ar
   return fail(std::move(error));
 }
 
-std::vector<std::string> lines_of(const std::string& text) {
-  std::vector<std::string> lines;
-  for (std::size_t from = 0; from < text.size();) {
-    const auto end = std::min(text.find('\n', from), text.size());
-    if (end > from) lines.push_back(text.substr(from, end - from));
-    from = end + 1;
-  }
-  return lines;
-}
-
 std::vector<std::string> answers_of(const std::string& text) {
   std::vector<std::string> answers;
   for (const auto& line : lines_of(text))

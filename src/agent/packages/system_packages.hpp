@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "src/agent/host/process.hpp"
+#include "src/common/lines.hpp"
 
 namespace endstate::agent {
 
@@ -33,7 +34,6 @@ Error package_error(std::string message);
 Result<Ended> ask_package_tool(const Run& run, std::vector<std::string> argv, std::size_t keep);  // with any exit code
 // Returns the output. Fails unless the exit code is 0.
 Result<std::string> run_package_tool(const Run& run, std::vector<std::string> argv, std::size_t keep);
-std::vector<std::string> lines_of(const std::string& text);
 // The output of a tool also has its warnings, which may be about any package on the host. So the format of a query begins each line with
 // ">". Returns these lines without it.
 std::vector<std::string> answers_of(const std::string& text);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "reconcile/parse/decode.hpp"
+#include "src/agent/kubeadm/paths.hpp"
 #include "src/agent/state/resolv_conf.hpp"
 
 namespace endstate::agent {
@@ -298,7 +299,7 @@ Result<Seen> Observer::look(const Journal& journal) {
   if (!reserve) return fail(reserve.error());
   seen.reserve = reserve->has_value();
   seen.member_data = member_data_on(host_);
-  const auto copies = host_.list(std::string(kept_folder));
+  const auto copies = host_.list(std::string(kubeadm::at::kept));
   seen.has_kept_copies = !copies || !copies->empty();
   return seen;
 }

@@ -41,7 +41,7 @@ struct Seen {
   Text agent_generation;         // of the running agent; empty: the first version
   std::optional<Trial> trial;    // of a new agent version
   std::string member_data;       // member_data_on()
-  bool has_kept_copies = false;  // in kept_folder
+  bool has_kept_copies = false;  // member_data.hpp
 };
 
 inline bool awaits_boot(const SlotRecord& record, const Seen& seen) {

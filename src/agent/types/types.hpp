@@ -355,11 +355,10 @@ const SlotRecord* find_slot(const Journal& journal, std::string_view slot);
 // ---- paths ----
 
 inline constexpr std::string_view state_folder = "/var/lib/endstate";
-inline constexpr std::string_view kept_folder = "/var/lib/endstate-kept";  // member_data.hpp
-std::string state_path(std::string_view rest);                             // "/var/lib/endstate/" + rest
-std::string generation_path(std::string_view id, std::string_view rest);   // ".../generations/ID/" + rest
-std::string package_path(std::string_view id);                             // the .deb or .rpm file of a generation
-std::string part_path(std::string_view id);                                // the folder in which a generation is staged
+std::string state_path(std::string_view rest);                            // "/var/lib/endstate/" + rest
+std::string generation_path(std::string_view id, std::string_view rest);  // ".../generations/ID/" + rest
+std::string package_path(std::string_view id);                            // the .deb or .rpm file of a generation
+std::string part_path(std::string_view id);                               // the folder in which a generation is staged
 std::string blob_path(std::string_view sha256);
 std::string current_path(std::string_view slot);
 std::string link_target(std::string_view slot, std::string_view path);  // the target of the link at `path`
