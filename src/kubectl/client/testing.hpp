@@ -10,11 +10,13 @@
 
 namespace endstate::kubectl {
 
-// `answer` returns the HTTP status and the body for a path. Returns what `work` returns, followed by what it has printed.
+// `answer` returns the HTTP status and the body for a path, which ends with "?table" if a Table is asked for.
+// Returns what `work` returns, followed by what it has printed.
 std::string with_api_server(const auto& answer, const auto& work) {
   httplib::Server server;
   server.Get(".*", [&](const httplib::Request& request, httplib::Response& response) {
-    const std::pair<int, std::string> reply = answer(request.path);
+    const std::pair<int, std::string> reply =
+        answer(request.path + (request.get_header_value("Accept").contains("as=Table") ? "?table" : ""));
     response.status = reply.first;
     response.set_content(reply.second, "application/json");
   });

@@ -9,7 +9,8 @@
 namespace endstate::kubectl {
 
 reconcile::Result<std::vector<MachineRow>> machine_rows(std::string_view table) {
-  const auto all = nlohmann::json::parse(table, nullptr, false);  // parse_untrusted() is slow with many rows
+  constexpr int deepest_table = 8;
+  const auto all = reconcile::parse_untrusted(table, deepest_table);
   std::map<std::string, std::size_t> columns;
   for (const auto& column : reconcile::list_at(all, "/columnDefinitions"))
     columns.emplace(reconcile::text_at(column, "name"), columns.size());
@@ -29,6 +30,13 @@ reconcile::Result<std::vector<MachineRow>> machine_rows(std::string_view table) 
   return out;
 }
 
+std::set<std::string> suspects_among(const std::vector<MachineRow>& rows) {
+  std::set<std::string> out;
+  for (const auto& row : rows)
+    if (!row.looks_well) out.insert(row.name);
+  return out;
+}
+
 // A row has no namespace, so each well Host vouches for one row.
 std::set<std::string> suspects_among(const std::vector<MachineRow>& rows, const std::vector<reconcile::Ref<v1alpha1::Host>>& hosts) {
   std::multiset<std::pair<std::string_view, std::string_view>> well;
@@ -36,9 +44,9 @@ std::set<std::string> suspects_among(const std::vector<MachineRow>& rows, const 
     if (host->spec.consumer_ref && host->status.problem.empty() &&
         !problem_of_server(host.get(), nullptr, nullptr, reconcile::WallTime::max()))
       well.emplace(host->spec.consumer_ref->name.view(), host->metadata.name.view());
-  std::set<std::string> out;
+  auto out = suspects_among(rows);
   for (const auto& row : rows)
-    if (!row.looks_well || !well.extract({row.name, row.host})) out.insert(row.name);
+    if (row.looks_well && !well.extract({row.name, row.host})) out.insert(row.name);
   return out;
 }
 

@@ -17,6 +17,8 @@ struct MachineRow {
 // Reads a Table of meta.k8s.io.
 reconcile::Result<std::vector<MachineRow>> machine_rows(std::string_view table);
 
+// Returns the names of those that don't look well.
+std::set<std::string> suspects_among(const std::vector<MachineRow>& rows);
 // Returns the names of all Machines except those that look well and whose Host has no problem. A Host's status also names its Machine's.
 std::set<std::string> suspects_among(const std::vector<MachineRow>& rows, const std::vector<reconcile::Ref<v1alpha1::Host>>& hosts);
 

@@ -2,9 +2,11 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
+#include "apis/v1alpha1/fence.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/problems.hpp"
 #include "reconcile/json/encode.hpp"
+#include "src/common/version.hpp"
 #include "src/kubectl/client/leader_watch.hpp"
 #include "src/kubectl/commands/machine_rows.hpp"
 #include "src/kubectl/commands/run.hpp"
@@ -33,9 +35,12 @@ class StatusReader {
     out.each([&]<class T>(std::vector<Ref<T>>& into) {
       if (!error && !std::is_same_v<T, v1alpha1::Host> && !std::is_same_v<T, v1alpha1::Machine>) take(into, list<T>(s_.client));
     });
-    const auto rows = table_of_machines();
-    take(out.hosts, hosts.get());
-    if (!error) take(out.machines, suspect_machines(rows, out.hosts));
+    const auto await_hosts = [&]() -> const auto& {
+      if (hosts.valid()) take(out.hosts, hosts.get());
+      return out.hosts;
+    };
+    if (!error) take(out.machines, suspect_machines(await_hosts));
+    await_hosts();
     if (error) return reconcile::fail(*error);
     if (lacks_namespaces_) unread.emplace_back("other namespaces");
     return out;
@@ -55,6 +60,8 @@ class StatusReader {
   std::multiset<std::string> clusters_of_machines;  // also of those that are left out
 
  private:
+  using Machines = std::vector<Ref<v1alpha1::Machine>>;
+
   Result<std::vector<MachineRow>> table_of_machines() {
     const auto& kind = reconcile::resource_of<v1alpha1::Machine>;
     const auto table = s_.client.send({.query = "resourceVersion=0&includeObject=None",
@@ -63,23 +70,38 @@ class StatusReader {
     return table ? machine_rows(*table) : reconcile::fail(table.error());
   }
 
-  Result<std::vector<Ref<v1alpha1::Machine>>> suspect_machines(const Result<std::vector<MachineRow>>& rows,
-                                                               const std::vector<Ref<v1alpha1::Host>>& hosts) {
+  // An operator of another version may know other problems, or write none into Hosts.
+  bool do_hosts_tell_problems() {
+    const auto fence = s_.client.get<v1alpha1::Fence>({}, v1alpha1::fence_name);
+    return fence ? (*fence)->spec.version == version : fence.error().code == reconcile::Code::not_found;
+  }
+
+  Result<Machines> all_machines() {
+    auto all = list<v1alpha1::Machine>(s_.client);
+    if (all)
+      for (const auto& machine : *all) clusters_of_machines.insert(machine->spec.cluster_name.str());
+    return all;
+  }
+
+  // Those whose rows show it are read while the Hosts are still on their way.
+  Result<Machines> suspect_machines(const auto& await_hosts) {
     constexpr std::size_t listed_in_time_of_one = 25;
-    const auto suspects = rows ? suspects_among(*rows, hosts) : std::set<std::string>();
-    if (!rows || suspects.size() * listed_in_time_of_one >= rows->size()) {
-      auto all = list<v1alpha1::Machine>(s_.client);
-      if (all)
-        for (const auto& machine : *all) clusters_of_machines.insert(machine->spec.cluster_name.str());
-      return all;
+    if (!do_hosts_tell_problems()) return all_machines();
+    const auto rows = table_of_machines();
+    if (!rows) return rows.error().code == reconcile::Code::forbidden ? all_machines() : reconcile::fail(rows.error());
+    Machines out;
+    std::set<std::string> read;
+    for (const bool has_hosts : {false, true}) {
+      const auto suspects = has_hosts ? suspects_among(*rows, await_hosts()) : suspects_among(*rows);
+      if (suspects.size() * listed_in_time_of_one > rows->size()) return all_machines();
+      for (const auto& name : suspects) {
+        if (!read.insert(name).second) continue;
+        auto named = list<v1alpha1::Machine>(s_.client, "&fieldSelector=metadata.name%3D" + name);
+        if (!named) return named;
+        out.append_range(*named);
+      }
     }
     for (const auto& row : *rows) clusters_of_machines.insert(row.cluster);
-    std::vector<Ref<v1alpha1::Machine>> out;
-    for (const auto& name : suspects) {
-      auto named = list<v1alpha1::Machine>(s_.client, "&fieldSelector=metadata.name%3D" + name);
-      if (!named) return named;
-      out.append_range(*named);
-    }
     return out;
   }
 

@@ -1,5 +1,6 @@
 #include <catch2/catch.hpp>
 
+#include "src/common/version.hpp"
 #include "src/kubectl/client/testing.hpp"
 #include "src/kubectl/commands/machine_rows.hpp"
 #include "src/kubectl/commands/run.hpp"
@@ -7,9 +8,12 @@
 namespace {
 
 // Runs `status` on an empty fleet whose operator leads, while the API server answers with an error for the paths that end in `failing`.
-std::string status_while(const std::string& failing, int http_status) {
+std::string status_while(const std::string& failing, int http_status, std::string_view of_operator = endstate::version) {
   const auto answer = [&](const std::string& path) -> std::pair<int, std::string> {
-    if (path.ends_with(failing)) return {http_status, R"({"kind":"Status","message":"no"})"};
+    if (path.ends_with(failing) || path.ends_with(failing + "?table")) return {http_status, R"({"kind":"Status","message":"no"})"};
+    if (path.contains("/fences/")) return {200, std::format(R"({{"metadata":{{"name":"f"}},"spec":{{"version":"{}"}}}})", of_operator)};
+    if (path.ends_with("?table"))
+      return {200, R"({"columnDefinitions":[{"name":"Name"},{"name":"Cluster"},{"name":"Host"},{"name":"Phase"},{"name":"Signs"}]})"};
     if (!path.contains("/leases/")) return {200, R"({"metadata":{"resourceVersion":"1"},"items":[]})"};
     const auto now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
     return {200, std::format(R"({{"metadata":{{"name":"l"}},"spec":{{"holderIdentity":"a","renewTime":"{:%FT%TZ}"}}}})", now)};
@@ -27,6 +31,11 @@ TEST_CASE("status says that nothing is wrong only if it has read everything", "[
   CHECK_THAT(status_while("/endstate-operator", 403), StartsWith("4 It isn't known") && Contains("whether an operator leads"));
   CHECK_THAT(status_while("/endstate-operator", 404), StartsWith("1 Critical: No operator leads"));
   CHECK_THAT(status_while(GENERATE("/endstate-operator", "/machines"), 400), StartsWith("5 kubectl-endstate: "));
+}
+
+TEST_CASE("status asks for the table of Machines only if the operator has its version", "[kubectl]") {
+  CHECK_THAT(status_while("?table", 400), Catch::StartsWith("5 kubectl-endstate: "));
+  CHECK_THAT(status_while("?table", 400, "0.1.9"), Catch::StartsWith("0 Nothing is wrong"));
 }
 
 TEST_CASE("status leaves out only Machines that a well Host vouches for", "[kubectl]") {
