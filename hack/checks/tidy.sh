@@ -13,7 +13,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
 build=build/release
-clean=d1f394b3
+clean=d7838cb7
 cache=$(tidy_cache)
 mkdir -p "$cache"
 
