@@ -82,9 +82,11 @@ pinned() { awk -v module="$2" '{ for (i = 1; i < NF; i++) if ($i == module && $(
 # new ones. Fails if git knows no such commit, or if that is HEAD itself, as in a clone of what landed: then everything must be checked.
 changed_since_landing() {
   local base
-  base=$(git merge-base HEAD origin/main 2>/dev/null) || return 1
-  [[ $base != "$(git rev-parse HEAD)" ]] || return 1
-  changed_since "$base" "$@"
+  base=$(landed_base) && changed_since "$base" "$@"
+}
+landed_base() {
+  local base
+  base=$(git merge-base HEAD origin/main 2>/dev/null) && [[ $base != "$(git rev-parse HEAD)" ]] && echo "$base"
 }
 changed_since() { git diff --name-only "$1" -- "${@:2}" && git ls-files --others --exclude-standard -- "${@:2}"; } # COMMIT PATH...
 

@@ -69,9 +69,23 @@ key() {
 changed=$(mktemp) some= # some: only what `changed` lists
 trap 'rm -f "$changed"' EXIT
 read_by_tidy=(.clang-tidy cmake CMakeLists.txt '*.hpp' '*.cpp')
-if [[ -z ${TIDY_ALL:-} ]] &&
-  { changed_since_landing "${read_by_tidy[@]}" || changed_since "$clean" "${read_by_tidy[@]}"; } >"$changed" 2>/dev/null; then
-  grep -qvE '\.[ch]pp$' "$changed" || some=1 # other rules or flags: everything
+without_texts() { sed -E '/^#/!s/"([^"\\]|\\.)*"//g' | tr -d '[:space:]'; }
+# Other texts in a header, such as a field's description, mean nothing for the files that include it, so one of them is enough.
+# The project's version is such a text, too.
+stand_in_for() { # COMMIT FILE
+  local source
+  if [[ $2 == CMakeLists.txt ]] && [[ -z $(git diff -I '^project\(' "$1" -- "$2") ]]; then return; fi
+  if [[ $2 == *.hpp && -f $2 ]] && cmp -s <(git show "$1:$2" 2>/dev/null | without_texts) <(without_texts <"$2"); then
+    for source in "${!depends[@]}"; do
+      [[ $source != */endstate_apis.dir/* || ${depends[$source]} != *$'\n'"$2"$'\n'* ]] || { echo "$source" && return; }
+    done
+  fi
+  echo "$2"
+}
+base=$(landed_base) || base=$clean
+if [[ -z ${TIDY_ALL:-} ]] && names=$(changed_since "$base" "${read_by_tidy[@]}" 2>/dev/null); then
+  for file in $names; do stand_in_for "$base" "$file"; done >"$changed"
+  grep -qvE '\.([ch]pp|cxx)$' "$changed" || some=1 # other rules or flags: everything
 fi
 # is_changed FILE: it, or a header that it includes, is another than in that commit.
 is_changed() { [[ -z $some || -z ${depends[$1]:-} ]] || grep -qxFf "$changed" <<<"$1"$'\n'"${depends[$1]}"; }
