@@ -1,4 +1,4 @@
-# endstate-operator: docker build -t endstate/endstate-operator:0.2.0 .
+# endstate-operator: docker build -t endstate/endstate-operator:0.3.0 .
 #
 # The image holds the operator with Helm, the plugin (for the console and backups) with tar, gzip, age and rclone, their libraries, and CA certificates: no shell, no package manager. It runs as user 65532.
 # `make image` makes the same without a Docker engine.

@@ -1,4 +1,4 @@
-# Runs .ci/run on each change, and publishes the files of `make release` for a tag like v0.2.0.
+# Runs .ci/run on each change, and publishes the files of `make release` for a tag like v0.3.0.
 name: CI
 on:
   pull_request:

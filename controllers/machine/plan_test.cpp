@@ -380,6 +380,20 @@ TEST_CASE("an agent of the previous release gets an update, and an older one kee
   }
 }
 
+TEST_CASE("a package that starts the agent's steps of kubeadm waits for an agent that has them", "[machine]") {
+  const std::string has = GENERATE("0.2.0", "0.3.0");
+  auto in = in_service();
+  in.assignment = changed<api::HostAssignment>(in.assignment, [&](auto& a) { a.status.agent = api::Agent{.version = has}; });
+  const auto calling = [](auto& v) { v.spec.files = {{.path = "/steps.sh", .content = R"(exec "$agent" --kubeadm "$@")"}}; };
+  in.packages = {{"kubelet", "k-2", changed<api::MachinePackageVersion>(version("k-2", api::Disruption::none), calling)}};
+  in.machine = changed<api::Machine>(in.machine, [](api::Machine& m) {
+    m.metadata.labels = {{"endstate.dev/revision", "rev2"}};
+    m.spec.packages = {{"kubelet", {"k-2"}}};
+  });
+  CHECK(plan(in).permit.has_value() == (has == "0.3.0"));
+  if (has == "0.2.0") CHECK_THAT(status_after(in).blocked_by.value().message.str(), Catch::Contains("the package k-2 needs 0.3.0"));
+}
+
 TEST_CASE("an update keeps its id while it waits, and never gets that of an earlier one", "[machine]") {
   auto in = in_service();
   in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};

@@ -36,15 +36,37 @@ std::string name_operation(const api::Operation& op) {
   return std::string(reconcile::name_of(op.type)) + " to revision " + op.revision.str();
 }
 
+bool is_assigned(const Pass& p, const Package& package) {
+  return std::ranges::any_of(p.assignment->spec.packages, [&](const auto& assigned) { return assigned.version.name == package.name; });
+}
+
+// Returns whether the host doesn't have the package yet, and its hooks start steps that the agent of 0.2 lacks.
+bool needs_steps_of_agent(const Pass& p, const Package& package) {
+  constexpr std::string_view flag = "--kubeadm ";
+  if (package.version == nullptr || is_assigned(p, package)) return false;
+  const auto& spec = package.version->spec;
+  return std::ranges::any_of(spec.files, [&](const auto& file) { return file.content.view().contains(flag); }) ||
+         std::ranges::any_of(spec.hooks,
+                             [&](const auto& hook) { return !hook.command.empty() && hook.command.back().view().contains(flag); });
+}
+
 // endstate works with its own agents and those of the previous release. All earlier ones report 0.1.0. Their hosts keep what they have.
 bool has_old_agent(Pass& p) {
   if (!p.assignment || !p.assignment->status.agent) return false;
   const auto& version = p.assignment->status.agent->version;
-  if (!version.view().starts_with("0.1.")) return false;
-  p.block("Host", p.in.host->metadata.name, reason::version_skew,
-          "its agent has version " + version.str() +
-              ", and endstate needs 0.2.0 or newer: upgrade the agent with endstate 0.2.0, or delete the Machine and enrol its host again");
-  return true;
+  const auto block = [&](const std::string& why) {
+    p.block("Host", p.in.host->metadata.name, reason::version_skew, "its agent has version " + version.str() + ", and " + why);
+    return true;
+  };
+  if (version.view().starts_with("0.1."))
+    return block("endstate needs 0.2.0 or newer: upgrade the agent with endstate 0.2.0, or delete the Machine and enrol its host again");
+  if (!version.view().starts_with("0.2.")) return false;
+  for (const auto& package : p.in.packages) {  // the agent installs them in this order
+    if (package.slot == "endstate-agent" && !is_assigned(p, package)) break;
+    if (needs_steps_of_agent(p, package))
+      return block("the package " + package.name + " needs 0.3.0 or newer: list the new agent's package before it");
+  }
+  return false;
 }
 
 // A machine that is being created isn't in service yet. So it needs no lock, and the grant of the creation covers the new assignment.

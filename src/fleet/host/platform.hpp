@@ -20,7 +20,7 @@ namespace endstate::fleet {
 struct Settings {  // of all hosts
   Pace pace;
   std::chrono::seconds lease_period{60};  // between two renewals, ± 10 %; a lease expires after three periods
-  std::string agent_version = "0.2.0";
+  std::string agent_version = "0.3.0";
   std::uint32_t node_images = 0;  // in the status of each Node
   bool free_leases = false;       // a host without a HostAssignment renews a Lease in the meta cluster
   // Set when the API server has refused fields that its older CRDs don't have. No host reports them any more, until the fleet is restarted.
