@@ -10,14 +10,16 @@ set(plans ${set_plans} ${fleet_plans} ${cluster_plans} ${other_plans} ${backup_p
 set(loops bmc/loop channel/loop cluster/addons/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop
   metric_source/loop observe/loop package/loop repair/loop backup/loop rehearsal/loop restore/loop topology/loop)
 
+add_library(endstate_minor STATIC common/minor.cpp)  # apart: the agent needs no other plan
 foreach(part set fleet cluster other backup)  # each is compiled as one group
   folder_sources(files ${${part}_plans})
+  list(FILTER files EXCLUDE REGEX "common/minor[.]cpp$")
   add_library(endstate_${part}_plans OBJECT ${files})
   list(APPEND objects $<TARGET_OBJECTS:endstate_${part}_plans>)
 endforeach()
 optimize(-O2 endstate_set_plans endstate_fleet_plans)
 add_library(endstate_plans STATIC ${objects})
-target_link_libraries(endstate_plans PUBLIC endstate_apis)
+target_link_libraries(endstate_plans PUBLIC endstate_apis endstate_minor)
 
 folder_sources(files guard/zones)
 add_library(endstate_zones STATIC ${files})

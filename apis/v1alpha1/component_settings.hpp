@@ -31,7 +31,8 @@ consteval auto describe(const ComponentSettings*) {
       "ComponentSettings holds what a Cluster adds to one component of its ClusterPackageVersion.",
       field<&ComponentSettings::args>("args",
                                       "args lists command-line flags, each as --name=value. A flag replaces the flag of the same "
-                                      "name that endstate or the package version sets, but feature gates are added to theirs.",
+                                      "name that endstate or the package version sets, but feature gates are added to theirs. "
+                                      "With type Machines, a flag that kubeadm sets is refused.",
                                       {.max_length = 1024, .max_items = 64, .pattern = "^--[a-z][a-z0-9-]*(=.*)?$", .atomic = true}),
       field<&ComponentSettings::resources>(
           "resources", "resources describes the container's requests and limits. Each one replaces that of the package version."));

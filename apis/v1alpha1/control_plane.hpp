@@ -307,15 +307,16 @@ consteval auto describe(const ControlPlane*) {
              field<&S::authentication>(
                  "authentication",
                  "authentication describes the OIDC issuers whose tokens the API server accepts. An edit, also of its "
-                 "ConfigMap, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."),
+                 "ConfigMap, is rolled out within the budgets. It isn't allowed for type External."),
              field<&S::audit>(
                  "audit",
                  "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what "
-                 "it refers to, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."),
+                 "it refers to, is rolled out within the budgets. It isn't allowed for type External."),
              field<&S::components>(
                  "components",
                  "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is "
-                 "rolled out, and rolled back if it fails, as a version is. It is allowed for type Hosted only."),
+                 "rolled out, and rolled back if it fails, as a version is. It isn't allowed for type External, and has no "
+                 "resources for type Machines."),
              field<&S::rehearse_upgrades>(
                  "rehearseUpgrades",
                  "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest "
@@ -324,9 +325,9 @@ consteval auto describe(const ControlPlane*) {
                                    "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
                                    "When it is left out, a new cluster encrypts Secrets, and an existing one what it did before."))
       .check(
-          "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && "
-          "!has(self.encryption))",
-          "certificateSeconds, authentication, audit and encryption are for type Hosted only: leave them out for External")
+          "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.encryption) && "
+          "(self.type == 'Machines' || (!has(self.authentication) && !has(self.audit))))",
+          "certificateSeconds and encryption are for type Hosted only, and External has no authentication and audit: leave them out")
       .check("self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))",
              "exposure and tunnel are for type Hosted only: leave them out for External")
       .check("!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))",
@@ -337,8 +338,7 @@ consteval auto describe(const ControlPlane*) {
           "!has(self.tunnel) || (has(self.tunnel.port) ? self.tunnel.port : 8132) != (has(self.endpoint) && has(self.endpoint.port) ? "
           "self.endpoint.port : 6443)",
           "the tunnel needs a port of its own: choose one that isn't the endpoint's")
-      .check("self.type == 'Hosted' || !has(self.components)",
-             "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config")
+      .check("self.type != 'External' || !has(self.components)", "endstate doesn't run the components of type External: leave them out")
       .check(
           "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || "
           "!has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))",

@@ -101,6 +101,8 @@ ClusterSpec effective_spec(const ClusterSpec& written, const Resolved& resolved)
 bool needs_resolving(const Cluster& cluster) {
   const auto& written = written_spec(cluster);
   const auto& turn = cluster.status.channel;
+  const auto& plane = written.control_plane;
+  if (plane.type == ControlPlaneType::machines && (plane.components || plane.authentication || plane.audit)) return true;
   return cluster.status.resolved || is_short(written) || !written.kubernetes_version.empty() || written.class_ref ||
          written.expected_nodes || !written.workers.empty() || (turn && (turn->cluster_class || turn->kubernetes_version)) ||
          cluster.metadata.annotations.has(annotation::resolved);

@@ -11,6 +11,13 @@ inline constexpr std::string_view settings_file = "/etc/endstate/kubeadm/setting
 // Where the plugin copies a backup's snapshot.
 inline constexpr std::string_view snapshot_file = "/var/lib/endstate-kubeadm/etcd.db";
 
+// A Cluster's own settings are one of kubeadm's patches for each component. It sets the container's args, repeats them in an annotation,
+// and may mount the API server's files. The agent copies those from where the package has them, because they must outlive it.
+inline constexpr std::string_view own_settings_slot = "control-plane-settings";
+inline constexpr std::string_view own_patch_suffix = "_endstate+strategic.json", own_args_note = "endstate.dev/args";
+inline constexpr std::string_view given_server_files = "/etc/endstate/kubeadm/api-server", server_files = "/etc/kubernetes/endstate",
+                                  server_files_volume = "endstate-settings";
+
 struct NodeSettings {
   std::string path{};            // in which programs are looked up
   std::string ignored_checks{};  // of kubeadm's preflight

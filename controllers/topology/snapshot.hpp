@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/effective_spec.hpp"
 #include "apis/v1alpha1/release_channel.hpp"
+#include "controllers/cluster/hosted/server/sources.hpp"
 #include "controllers/package/adding.hpp"
 #include "controllers/topology/ranges.hpp"
 
@@ -36,6 +37,9 @@ struct MetaCluster {
 };
 inline constexpr std::string_view plane_priority_class = "endstate-control-plane";  // of the chart
 
+// Followed by the name of a Secret with the files of the members' API servers.
+inline constexpr std::string_view stored_settings_query = "settings/stored/";
+
 struct TopologySnapshot {
   Ref<api::Cluster> cluster;
   std::optional<Record> record{};
@@ -52,6 +56,8 @@ struct TopologySnapshot {
   std::optional<MetaCluster> meta{};             // nullopt: not read yet
   std::string meta_error{};                      // why it couldn't be read
   std::vector<reconcile::Query> meta_queries{};  // that read it
+  cluster::SettingsSources settings_sources{};
+  std::map<std::string, std::optional<reconcile::ObjectMeta>> stored_settings{};  // by name, if there is an answer; nullopt: it is missing
   std::vector<reconcile::Outcome> failures{};
   bool fresh = true;
   bool restoring = false;  // the sets may be still to come

@@ -1,4 +1,4 @@
-// Keeps the MachineSets of a Cluster's pools as spec.workers says, and takes its other sets to its kubernetesVersion.
+// Keeps the MachineSets of a Cluster's pools as spec.workers says, and gives its other sets its kubernetesVersion and settings.
 #include <algorithm>
 
 #include "apis/v1alpha1/names.hpp"
@@ -10,9 +10,11 @@
 #include "controllers/common/minor.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/topology/member_settings.hpp"
 #include "controllers/topology/pool_set.hpp"
 #include "controllers/topology/slots.hpp"
 #include "controllers/topology/undeleting.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::topology {
 namespace {
@@ -166,6 +168,29 @@ void follow_version(TopologyPass& p, const api::MachineSet& set) {
   write_set(p, write::patch(kind_of<api::MachineSet>, set.metadata, std::move(changes), "its Cluster has another kubernetesVersion"));
 }
 
+// The settings are rolled out first, so that a flag which the next version doesn't know can be taken away in the same edit.
+void follow_cluster(TopologyPass& p, const api::MachineSet& members) {
+  const auto slots = slots_with_settings(p, members);
+  if (!slots) return;
+  const auto& meta = members.metadata;
+  reconcile::MergePatch changes;
+  if (*slots != members.spec.template_.spec.packages) {
+    if (const auto applier = applier_of(meta); !applier.empty())
+      return refuse_set(p, meta.name,
+                        "MachineSet " + meta.name.str() + " is applied by " + applier +
+                            ", which would take an edit of its packages back: commit these for it: " + reconcile::encode(*slots));
+    changes.set({"spec", "template", "spec", "packages"}, *slots);
+  } else if (const auto settings = settings_among(*slots); settings == meta.annotations.get(rolled_out_settings)) {
+    if (!settings.empty()) follow_rollout(p, members);
+    return follow_version(p, members);
+  } else if (is_rolled_out(members)) {
+    changes.set({"metadata", "annotations", std::string(rolled_out_settings)}, Text(settings));
+  } else {
+    return follow_rollout(p, members);
+  }
+  write_set(p, write::patch(kind_of<api::MachineSet>, meta, std::move(changes), "its Cluster has other settings"));
+}
+
 }  // namespace
 
 void plan_workers(TopologyPass& p) {
@@ -185,6 +210,8 @@ void plan_workers(TopologyPass& p) {
     if (is_listed(*set) || set->metadata.deleting()) continue;
     if (set->metadata.labels.has(api::label::pool))
       remove_set(p, *set);
+    else if (set->metadata.name == member_set_of(p.written.control_plane))
+      follow_cluster(p, *set);
     else
       follow_version(p, *set);
   }

@@ -10,6 +10,8 @@ source e2e/kubeadm/theirs.sh
 source e2e/slips/play.sh
 # shellcheck source=e2e/kubeadm/new_server.sh
 source e2e/kubeadm/new_server.sh
+# shellcheck source=e2e/kubeadm/own_settings.sh
+source e2e/kubeadm/own_settings.sh
 servers=(h2 h3 h4)
 
 # The operator runs beside the meta cluster, because that one's pods reach no host.
@@ -236,4 +238,5 @@ story_last_defence() {
   check "and the key of the CA" cmp "$site/ca.key" "$hosts"/h2/var/lib/endstate-kept/*/pki/ca.key
 }
 
-play set_up refusals workers control_plane slips new_server one_back upgrade new_server_leaves certificates all_back last_defence
+play set_up refusals workers control_plane slips new_server own_settings runtime one_back upgrade own_settings_end \
+  new_server_leaves certificates all_back last_defence

@@ -1,7 +1,7 @@
 folder_sources(files kubeadm)
 add_library(endstate_kubeadm_steps STATIC ${files})
-target_link_libraries(endstate_kubeadm_steps PUBLIC endstate_plans reconcile endstate_common nlohmann_json::nlohmann_json)
-unit_test(member_tests FOLDERS kubeadm LINK endstate_kubeadm_steps PkgConfig::HTTPLIB)
+target_link_libraries(endstate_kubeadm_steps PUBLIC endstate_apis endstate_minor reconcile endstate_common nlohmann_json::nlohmann_json)
+unit_test(member_tests FOLDERS kubeadm LINK endstate_kubeadm_steps endstate_plans PkgConfig::HTTPLIB)
 
 set(folders . converge health state host identity packages services types)
 folder_sources(files ${folders})

@@ -206,7 +206,7 @@ HostedFacts observe_hosted(const reconcile::Snapshot& given, const api::Cluster&
   read_users(given, cluster, out);
   read_nodes(view, cluster, out);
   read_memory(given.memory, out);
-  read_settings_sources(given.memory, out);
+  out.settings = read_settings_sources(given.memory, false);
   out.rewrite = read_rewrite(given.memory);
   return out;
 }

@@ -1,6 +1,6 @@
 #include "controllers/cluster/loop/server_sources.hpp"
 
-#include "controllers/cluster/hosted/server/sources.hpp"
+#include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/pki/keys/server_files.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -24,7 +24,11 @@ SettingsSource settings_of_config_map(const std::string& body, std::string_view 
   return converted ? SettingsSource{.text = std::move(*converted)} : SettingsSource{.problem = converted.error().message};
 }
 
-SettingsSource settings_of_secret(const std::string& body) {
+SettingsSource settings_of_secret(const std::string& body, bool is_for_hosts) {
+  reconcile::Pool pool;
+  const auto label = v1alpha1::secret_files::label;
+  if (is_for_hosts && reconcile::decode<reconcile::Secret>(body, pool).value_or(reconcile::Secret()).metadata.labels.get(label) != "true")
+    return {.problem = "it is copied to the members' hosts, so it needs the label " + std::string(label) + "=true"};
   auto webhook = read_webhook(body);
   if (!webhook) return {.problem = webhook.error().message};
   return {.text = reconcile::hash_of(webhook->json), .servers = std::move(webhook->servers)};
@@ -33,19 +37,20 @@ SettingsSource settings_of_secret(const std::string& body) {
 }  // namespace
 
 // An API server that doesn't answer says nothing about the files.
-void read_settings_sources(const reconcile::Memory& memory, HostedFacts& out) {
+SettingsSources read_settings_sources(const reconcile::Memory& memory, bool is_for_hosts) {
+  SettingsSources out;
   for (const auto& [id, fact] : memory.facts) {
     const bool is_policy = id.starts_with(audit_policy_source), is_webhook = id.starts_with(audit_webhook_source);
     if (!is_policy && !is_webhook && !id.starts_with(authentication_source)) continue;
     if (fact.body)
-      out.settings[id] = is_webhook
-                             ? settings_of_secret(*fact.body)
-                             : settings_of_config_map(*fact.body, is_policy ? v1alpha1::audit_policy_key : v1alpha1::authentication_key);
+      out[id] = is_webhook ? settings_of_secret(*fact.body, is_for_hosts)
+                           : settings_of_config_map(*fact.body, is_policy ? v1alpha1::audit_policy_key : v1alpha1::authentication_key);
     else if (fact.body.error().code == reconcile::Code::not_found)
-      out.settings[id] = {.problem = "it doesn't exist in the Cluster's namespace"};
+      out[id] = {.problem = "it doesn't exist in the Cluster's namespace"};
     else if (fact.body.error().code == reconcile::Code::forbidden)
-      out.settings[id] = {.problem = fact.body.error().message};
+      out[id] = {.problem = fact.body.error().message};
   }
+  return out;
 }
 
 std::optional<EncryptionState> read_encryption(const reconcile::Secret& secret) {

@@ -1,12 +1,14 @@
 #include "controllers/topology/loop/loop.hpp"
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/loop/server_sources.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/package/loop/adding.hpp"
 #include "controllers/topology/loop/meta_cluster.hpp"
 #include "controllers/topology/plan.hpp"
+#include "reconcile/parse/decode.hpp"
 
 namespace endstate::topology {
 namespace {
@@ -78,6 +80,17 @@ void read_machines(const View& view, TopologySnapshot& s) {
   s.architectures = architectures_of(own.empty() ? free_hosts_for_pools(view, cluster) : own);
 }
 
+void read_member_settings(const reconcile::Memory& memory, TopologySnapshot& s) {
+  s.settings_sources = cluster::read_settings_sources(memory, true);
+  for (const auto& [id, fact] : memory.facts) {
+    if (!id.starts_with(stored_settings_query)) continue;
+    reconcile::Pool pool;
+    const auto secret = fact.body ? reconcile::decode<reconcile::Secret>(*fact.body, pool) : reconcile::fail(fact.body.error());
+    if (secret || secret.error().code == reconcile::Code::not_found)
+      s.stored_settings[id.substr(stored_settings_query.size())] = secret ? std::optional(secret->metadata) : std::nullopt;
+  }
+}
+
 }  // namespace
 
 const reconcile::Kind& TopologyLoop::kind() const { return reconcile::kind_of<api::Cluster>; }
@@ -105,6 +118,7 @@ std::function<reconcile::Plan()> TopologyLoop::observe(const reconcile::Snapshot
     s.bootstrap_address = meta->metadata.annotations.get(api::annotation::node_port_address);
   s.exposure_types = options_.exposure_types;
   if (is_choosing(*s.cluster)) read_meta_cluster(given, s);
+  read_member_settings(given.memory, s);
   s.failures = given.memory.failures;
   s.fresh = is_fresh<api::Cluster, api::ClusterClass, api::MachineSet, api::ClusterPackageVersion, api::MachinePackageVersion,
                      api::ReleaseChannel, api::Host, api::Machine>(view);

@@ -1,13 +1,16 @@
 #include "controllers/topology/loop/loop.hpp"
 
+#include <format>
 #include <set>
 
 #include "apis/v1alpha1/effective_spec.hpp"
 #include "apis/v1alpha1/release_channel.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
+#include "controllers/pki/keys/generate.hpp"
 #include "controllers/testing/loop_world.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
+#include "reconcile/tls/base64.hpp"
 
 using namespace endstate::testing;
 using namespace std::chrono_literals;
@@ -34,7 +37,8 @@ struct World : LoopWorld {
   std::vector<endstate::package::CatalogRequest> asked;
   std::set<std::string> published{"v1.36.1", "v1.37.3"};
   endstate::topology::TopologyLoop loop{{.catalog = [this](const auto& request, auto) { return read(request); }}};
-  OperatorProcess op{world, server, {&loop}, {.program = "endstate", .disruptive = endstate::guard::disruptive}};
+  OperatorProcess op{
+      world, server, {&loop}, {.program = "endstate", .disruptive = endstate::guard::disruptive, .make = endstate::cluster::generate}};
 
   explicit World(std::uint64_t seed = 1) : LoopWorld(seed) {
     Objects::create<api::Cluster>(server, "endstate-system",
@@ -499,6 +503,82 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     CHECK(w.problem().empty());
   }
   CHECK(w.machine_spec("nodes") == w.machine_spec("members"));
+}
+
+TEST_CASE("members get their Cluster's own settings as a package, and a wrong edit changes nothing", "[topology]") {
+  World w;
+  w.apply("controlPlane: {type: Machines, machineSetRef: {name: members}}");
+  w.hand_written("members", "{name: containerd, versionRef: {name: c}}, {name: kubeadm, versionRef: {name: a}}");
+  const auto revisions = [&](const std::string& both) {
+    w.patch<api::MachineSet>("members", yaml("{status: {" + both + "}}"), "status");
+    w.settle();
+  };
+  const auto files = [&] { return w.object<api::MachinePackageVersion>(w.slot("members", "control-plane-settings"))["spec"]["files"]; };
+  const auto secrets = [&] { return w.all<reconcile::Secret>().size(); };
+  revisions("currentRevision: a, updateRevision: b");
+  w.edit("controlPlane: {components: {featureGates: [{name: A}]}}");
+  const auto plain = w.machine_spec("members");
+  CHECK(files().empty());
+  revisions("currentRevision: b");
+  CHECK(w.machine_spec("members")["packages"][1]["name"] == "control-plane-settings");
+  REQUIRE(files().size() == 3);
+  CHECK_THAT(files()[2].dump(), Contains("patches/kube-scheduler_endstate+strategic.json") && Contains("--feature-gates=A=true"));
+
+  const auto good = w.machine_spec("members");
+  for (const auto& [edit, cause] : {std::pair("components: {etcd: {args: [--wal-dir=/x]}}", "the cluster could lose its data"),
+                                    {"components: {etcd: {args: null, resources: {limits: {cpu: '1'}}}}", "from a patch of kubeadm"},
+                                    {"components: null, audit: {webhookSecretRef: {name: sink}}", "Secret sink: it doesn't exist"}}) {
+    w.edit("controlPlane: {" + std::string(edit) + "}");
+    CHECK_THAT(w.problem(), Contains("SettingsInvalid") && Contains(cause));
+    CHECK(w.machine_spec("members") == good);
+  }
+  const auto kubeconfig = reconcile::to_base64("clusters: [{name: a, cluster: {server: 'https://sink'}}]");
+  w.create<reconcile::Secret>(yaml("{metadata: {name: sink}, data: {value: " + kubeconfig + "}}"));
+  w.settle(70s);
+  CHECK_THAT(w.problem(), Contains("needs the label endstate.dev/for-hosts"));
+  w.patch<reconcile::Secret>("sink", yaml("{metadata: {labels: {endstate.dev/for-hosts: 'true'}}}"));
+  w.settle(70s);
+  CHECK(w.problem().empty());
+  const auto from = files().back()["secretRef"];
+  CHECK(w.object<reconcile::Secret>(from["name"])["data"].contains(from["key"]));
+
+  revisions("updateRevision: c");
+  w.edit("controlPlane: {audit: null}");
+  CHECK(w.machine_spec("members") == plain);
+  CHECK(secrets() == 2);  // a rollback would need it
+  revisions("currentRevision: c");
+  CHECK(secrets() == 1);
+}
+
+TEST_CASE("the catalog's runtime on a member follows the number, after the settings of the same edit", "[topology]") {
+  World w;
+  const auto package = [&](const std::string& name, const std::string& version, const std::string& marks) {
+    const auto whole = name + "-" + version + suffix;
+    w.create<api::MachinePackageVersion>(yaml("{metadata: {name: " + whole + ", " + marks + "}, spec: {packageName: " + name +
+                                              ", version: " + version + ", install: {method: File, path: /" + name + "}}}"));
+    return "{name: " + name + ", versionRef: {name: " + whole + "}}";
+  };
+  const auto all_of = [&](const std::string& number, const std::string& runtime) {
+    auto slots = package("containerd", runtime, "labels: {endstate.dev/catalog: v" + number + "}");
+    for (const auto* name : {"kubeadm", "kubelet"})
+      slots.append(", ").append(
+          package(name, number, std::format("labels: {{endstate.dev/layout: kubeadm}}, annotations: {{endstate.dev/program: /{}}}", name)));
+    return slots;
+  };
+  w.apply("controlPlane: {type: Machines, machineSetRef: {name: members}}");
+  w.hand_written("members", all_of("1.36.1", "2.1.0"));
+  w.patch<api::Cluster>("prod", yaml("{status: {controlPlane: {version: v1.36.1}}}"), "status");
+  all_of("1.37.3", "2.2.0");
+  auto next = catalog_version("v1.37.3")[1];
+  next["metadata"]["annotations"]["endstate.dev/machine-packages"] = "containerd-2.2.0" + suffix;
+  w.create<api::ClusterPackageVersion>(next);
+  w.patch<api::MachineSet>("members", yaml("{status: {currentRevision: a, updateRevision: b}}"), "status");
+  w.edit("kubernetesVersion: v1.37.3, controlPlane: {audit: {}}");
+  CHECK(w.slot("members", "containerd") == "containerd-2.1.0" + suffix);
+  w.patch<api::MachineSet>("members", yaml("{status: {currentRevision: b}}"), "status");
+  w.settle(30s);
+  CHECK(w.problem().empty());
+  CHECK(w.slot("members", "containerd") == "containerd-2.2.0" + suffix);
 }
 
 TEST_CASE("another rollout of a set opens no way to an older minor version", "[topology]") {

@@ -319,6 +319,11 @@ TEST_CASE("packages are installed after those that they require, and a file belo
     CHECK(reason_of(round) == "WaitingForPackage");
     CHECK(find_report(round, "app")->message == "requires runtime 1.6, which no slot holds");
   }
+  SECTION("kubeadm waits for the settings of the control plane") {
+    const auto settings = make_package(b, {.slot = "control-plane-settings", .version = "1"});
+    CHECK(state_of(b.settle(order_of({make_package(b, {.slot = "kubeadm", .version = "1"}), settings})), "kubeadm") == State::ready);
+    CHECK(b.engine->journal().slots.front().slot == "control-plane-settings");
+  }
   SECTION("two packages have the same file") {
     const auto round = b.settle(
         order_of({runtime, make_package(b, {.slot = "thief", .version = "1", .more = {{.path = "bin/runtime", .content = "x"}}})}));

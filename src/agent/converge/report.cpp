@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/kubeadm_node.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
@@ -258,6 +259,9 @@ Text staged_generation(const ConvergeInput& in, const TargetSlot& t) {
 }
 
 std::string unmet_requirement(const ConvergeInput& in, const TargetSlot& t) {
+  // A member joins and is upgraded with its settings. The stored versions of kubeadm can't know of them.
+  const auto* settings = t.slot == "kubeadm" ? in.target.find(api::kubeadm::own_settings_slot) : nullptr;
+  if (settings != nullptr && !is_good(in, *settings)) return "requires " + settings->slot.str() + " to be Ready";
   for (const auto& r : t.spec.requires_) {
     const auto other = std::find_if(in.target.slots.begin(), in.target.slots.end(),
                                     [&](const TargetSlot& o) { return o.spec.package_name == r.package_name; });

@@ -11,6 +11,7 @@
 #include "reconcile/base/strings.hpp"
 #include "src/agent/kubeadm/api.hpp"
 #include "src/agent/kubeadm/paths.hpp"
+#include "src/agent/kubeadm/static_pod.hpp"
 #include "src/common/lines.hpp"
 #include "src/common/programs.hpp"
 
@@ -20,6 +21,8 @@ namespace {
 using namespace std::chrono_literals;
 using std::filesystem::path;
 
+constexpr std::size_t longest_cause = 360;
+
 // The end of kubeadm's output is advice and a stack.
 std::string cause_in(const std::string& log) {
   const auto lines = lines_of(log);
@@ -27,7 +30,7 @@ std::string cause_in(const std::string& log) {
   const auto last = std::ranges::find_last_if(
       lines, [](const auto& line) { return reconcile::lower(line).contains("error") && !line.contains("stack trace"); });
   const auto cause = check != lines.end() ? check : last.begin();
-  return cause == lines.end() ? "" : std::string(reconcile::cut(*cause, 360));
+  return cause == lines.end() ? "" : std::string(reconcile::cut(*cause, longest_cause));
 }
 
 Result<void> ended_well(const Result<Exit>& ended, const std::string& name) {
@@ -142,6 +145,24 @@ class NodeActor {
     const auto ended = within(15min, has_ended, "etcdutl hasn't ended within 15 minutes: can the host pull " + c.image + "?");
     return why.empty() ? ended : fail(Code::unavailable, "etcdutl has failed: " + why);
   }
+  Result<void> operator()(const AwaitPod& c) const {
+    constexpr int seconds_well = 10;
+    const StaticPod pod(c.manifest);
+    const auto earlier = node_.list(at::pod_logs).value_or(Words());
+    const auto passes = [&](const std::string& url) {
+      const auto reply = node_.call({.url = url});
+      return reply && reply->status >= 200 && reply->status < 400;
+    };
+    int well = 0;
+    std::optional<std::string> crash;
+    const auto is_decided = [&] {
+      well = node_.runs(pod.words()) && std::ranges::all_of(pod.probe_urls(), passes) ? well + 1 : 0;
+      crash = well > 0 ? std::nullopt : repeated_crash(c.component, pod.words(), earlier);
+      return well >= seconds_well || crash;
+    };
+    const auto decided = within(4min, is_decided, c.component + " isn't ready within 4 minutes");
+    return crash ? fail(Code::unavailable, c.component + " ends again and again: " + *crash) : decided;
+  }
   Result<void> operator()(const AwaitApiServer& c) const {
     const auto is_ready = [&] {
       const auto reply = node_.call({.url = c.url + "/readyz"});
@@ -166,12 +187,26 @@ class NodeActor {
       if (waited >= limit || std::chrono::steady_clock::now() >= end) return fail(Code::unavailable, otherwise);
     return {};
   }
+  // The kubelet has a folder for each manifest, and numbers a container's logs. Returns the cause once it has ended three times.
+  std::optional<std::string> repeated_crash(const std::string& component, const Words& words, const Words& earlier) const {
+    const auto prefix = std::format("kube-system_{}-", component);
+    for (const auto& pod : node_.list(at::pod_logs).value_or(Words())) {
+      if (!pod.starts_with(prefix) || std::ranges::contains(earlier, pod)) continue;
+      const auto folder = in(in(at::pod_logs, pod), component);
+      const auto log = node_.read(in(folder, "2.log")).value_or(std::nullopt).value_or("");
+      if (log.empty() || node_.runs(words)) continue;
+      auto line = cause_in(log);
+      if (line.empty()) line = reconcile::cut(log.substr(0, log.find('\n')), longest_cause);  // etcd's usage follows its error
+      constexpr std::string_view before_text = " F ";
+      return line.contains(before_text) ? line.substr(line.find(before_text) + before_text.size()) : line;
+    }
+    return std::nullopt;
+  }
   std::string failure_of(const std::string& pod) const {
-    constexpr auto logs = "/var/log/pods";
     std::string out;
-    for (const auto& name : node_.list(logs).value_or(Words())) {
+    for (const auto& name : node_.list(at::pod_logs).value_or(Words())) {
       if (!name.starts_with("kube-system_" + pod)) continue;
-      const auto text = node_.read(in(in(logs, name), "restore/0.log")).value_or(std::nullopt).value_or("");
+      const auto text = node_.read(in(in(at::pod_logs, name), "restore/0.log")).value_or(std::nullopt).value_or("");
       for (const auto& line : lines_of(text))
         if (line.contains("Error:") || line.contains("fatal") || line.contains("panic")) out = line;
     }

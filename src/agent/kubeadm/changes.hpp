@@ -54,12 +54,15 @@ struct AwaitExit {
 struct AwaitRestorePod {
   std::string name, image, done;  // `done` is a folder that it makes
 };
+struct AwaitPod {  // until the program of this manifest has run for a while, and passed its probes
+  std::string component, manifest;
+};
 struct AwaitApiServer {
   std::string url, otherwise;  // the second is the error
 };
 
 using Change = std::variant<WriteFile, MakeFolder, Remove, Move, Copy, Flush, RunProgram, StopKubelet, RunKubeadm, CallApi, LeaveEtcd,
-                            Terminate, AwaitExit, AwaitRestorePod, AwaitApiServer>;
+                            Terminate, AwaitExit, AwaitRestorePod, AwaitPod, AwaitApiServer>;
 using Changes = std::vector<Change>;
 
 }  // namespace endstate::agent::kubeadm

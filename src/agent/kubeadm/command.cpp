@@ -30,6 +30,7 @@ void prepare_process(const given::NodeSettings& settings) {
   ::umask(022);
   ::setenv("LC_ALL", "C", 1);
   ::setenv("HOME", "/root", 1);
+  ::setenv("KUBEADM_INIT_DRYRUN_DIR", at::dry_run, 1);
   if (!settings.path.empty()) ::setenv("PATH", settings.path.c_str(), 1);
   sigset_t none;
   sigemptyset(&none);
@@ -54,6 +55,8 @@ Result<void> run_own_step(Steps& steps, const std::string& name, const std::stri
   if (name == "hold") return steps.hold();
   if (name == "join") return steps.join();
   if (name == "leave") return steps.leave();
+  if (name == "settings") return steps.apply_settings();
+  if (name == "end-settings") return steps.end_settings();
   if (name == "renew") {
     int days = 90;
     if (!argument.empty() && std::from_chars(argument.data(), argument.data() + argument.size(), days).ec != std::errc())

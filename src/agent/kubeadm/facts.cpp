@@ -75,6 +75,18 @@ std::set<std::string> edited_after_upgrade(const KubeadmNode& node, const NodeFa
   return out;
 }
 
+void read_own_settings(NodeFileReader& files, NodeFacts& out) {
+  for (const auto* name : component_files)
+    if (auto patch = files.read(in(given::patches_folder, component_of(name).append(given::own_patch_suffix))))
+      out.own_patches[name] = std::move(*patch);
+  for (const auto& name : files.list(std::string(given::given_server_files)))
+    if (auto text = files.read(in(given::given_server_files, name))) out.given_server_files[name] = std::move(*text);
+  out.in_server_files = files.list(std::string(given::server_files));
+  out.rendered = files.components_in(at::dry_run);
+  for (const auto& run : files.list(in(at::dry_run, "tmp")))  // kubeadm 1.31 makes a folder for each
+    out.rendered.merge(files.components_in(in(in(at::dry_run, "tmp"), run)));
+}
+
 }  // namespace
 
 std::optional<std::string> NodeFacts::manifest(const std::string& name) const {
@@ -110,6 +122,7 @@ Result<NodeFacts> observe(const KubeadmNode& node) {
   out.in_copies = files.list(at::kubeadm_copies);
   out.in_revival = files.list(at::revival);
   out.edited_after_upgrade = edited_after_upgrade(node, out);
+  read_own_settings(files, out);
   if (files.error) return fail(*files.error);
   return out;
 }

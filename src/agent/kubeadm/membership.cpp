@@ -137,7 +137,7 @@ Result<Changes> plan_leave(const NodeFacts& facts, const std::string& copy) {
   if (!out) return out;
   Remove shared{{}, {}};
   for (const auto& file : facts.shared_files.value_or(std::vector<SharedFile>())) shared.paths.push_back(file.path);
-  out->append_range(Changes{shared, Remove{{at::kubeadm_copies, at::journal}}});
+  out->append_range(Changes{shared, Remove{{std::string(given::server_files), at::kubeadm_copies, at::journal}}});
   return out;
 }
 

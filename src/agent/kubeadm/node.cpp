@@ -82,19 +82,27 @@ Result<NodeReply> KubeadmNode::call(const NodeRequest& request) {
   return out;
 }
 
-std::vector<int> KubeadmNode::processes_with(const std::string& word) {
+std::vector<int> KubeadmNode::processes_whose(const std::function<bool(std::string_view)>& fits) const {
   std::vector<int> out;
   std::error_code ignored;  // processes end meanwhile
   const auto own_network = fs::read_symlink("/proc/1/ns/net", ignored);
-  const auto whole_word = std::format("{0}{1}{0}", '\0', word);
   for (const auto& name : list("/proc").value_or(Words())) {
     int process = 0;
     std::from_chars(name.data(), name.data() + name.size(), process);
     if (process == 0 || fs::read_symlink(std::format("/proc/{}/ns/net", process), ignored) != own_network) continue;
-    if (const auto line = read(std::format("/proc/{}/cmdline", process)); line && line->value_or("").contains(whole_word))
-      out.push_back(process);
+    if (const auto line = read(std::format("/proc/{}/cmdline", process)); line && fits(line->value_or(""))) out.push_back(process);
   }
   return out;
+}
+
+std::vector<int> KubeadmNode::processes_with(const std::string& word) {
+  return processes_whose([whole = std::format("{0}{1}{0}", '\0', word)](std::string_view line) { return line.contains(whole); });
+}
+
+bool KubeadmNode::runs(const Words& command) {
+  std::string arguments(1, '\0');
+  for (const auto& word : command | std::views::drop(1)) arguments.append(word) += '\0';
+  return !processes_whose([&](std::string_view line) { return line.substr(std::min(line.find('\0'), line.size())) == arguments; }).empty();
 }
 
 void KubeadmNode::terminate(int process) { ::kill(process, SIGTERM); }

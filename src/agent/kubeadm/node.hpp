@@ -1,6 +1,7 @@
 // How the steps reach their node: its files, programs, processes and network. Tests give it a folder for "/", and replace the rest.
 #pragma once
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -45,10 +46,13 @@ class KubeadmNode {
   virtual Result<NodeReply> call(const NodeRequest& request);
   // Those in the host's own network whose command line has this word: others may be of a Hosted cluster.
   virtual std::vector<int> processes_with(const std::string& word);
+  virtual bool runs(const Words& command);  // one of those has exactly these arguments
   virtual void terminate(int process);
   virtual void sleep(std::chrono::seconds time);
 
  private:
+  std::vector<int> processes_whose(const std::function<bool(std::string_view command_line)>& fits) const;
+
   const std::string root_;
 };
 

@@ -1,7 +1,6 @@
 // The steps of a restore and of a revival.
 #include <algorithm>
 
-#include "controllers/common/image_tag.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/agent/kubeadm/api.hpp"
 #include "src/agent/kubeadm/membership.hpp"
@@ -16,13 +15,6 @@ Result<Report> reporting(const Result<void>& done, Report report = {}) {
 }
 
 std::string first_line_of(const Result<Exit>& ended) { return ended ? ended->output.substr(0, ended->output.find('\n')) : ""; }
-
-// An image's tag has "_" for the "+" of a version.
-std::string version_of(const StaticPod& api_server) {
-  std::string tag(cluster::tag_of_image(api_server.image()));
-  std::ranges::replace(tag, '_', '+');
-  return tag;
-}
 
 // A backup from before an upgrade names the old version, with which a new member would join. Each member tries, and the first wins.
 bool name_version(KubeadmNode& node, const StaticPod& api_server) {

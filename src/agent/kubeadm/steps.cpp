@@ -9,6 +9,7 @@
 #include "src/agent/kubeadm/api.hpp"
 #include "src/agent/kubeadm/etcd_data.hpp"
 #include "src/agent/kubeadm/membership.hpp"
+#include "src/agent/kubeadm/own_settings.hpp"
 #include "src/agent/kubeadm/versions.hpp"
 #include "src/common/lines.hpp"
 
@@ -126,6 +127,18 @@ Result<void> Steps::renew(std::chrono::days before) {
     return plan_renewal(facts, expiry && expiry->code == 0 ? expiry->output : "", before);
   });
 }
+
+Result<void> Steps::apply_settings() {
+  auto done = follow(plan_server_files);
+  if (done) done = follow(plan_rendering);
+  if (done) done = follow(plan_new_manifests);
+  if (const auto back = done ? done : follow(plan_former_manifests); !back)
+    done.error().message += "; with its former settings: " + back.error().message;
+  const auto ended = end_settings();
+  return done ? ended : done;
+}
+
+Result<void> Steps::end_settings() { return follow(plan_end_of_settings); }
 
 Result<std::string> Steps::make_safety_copy() {
   auto name = name_of_copy();

@@ -25,6 +25,10 @@ class Steps {
   Result<void> leave();
   Result<void> renew(std::chrono::days before);
 
+  // For the hooks of controllers/cluster/members/settings_package.hpp.
+  Result<void> apply_settings();
+  Result<void> end_settings();
+
   // For converge/member_data.hpp. The first returns the copy's name.
   Result<std::string> make_safety_copy();
   Result<void> end_safety_copy(const std::string& name);

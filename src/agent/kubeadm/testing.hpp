@@ -73,6 +73,7 @@ class PlayedHost : public KubeadmNode {
   bool has_kubelet = false;
   bool has_begun_empty = false;  // etcd was started without data, and not by kubeadm
   int days_left = 365, renewals = 0, renewals_at_restart = 0;
+  int pace = 100;  // how many milliseconds a second of a short pause takes
   Steps steps{*this, [this](const Change& change) { return perform(change); }};
 
   // The fault strikes once, at the point with this number.
@@ -99,10 +100,15 @@ class PlayedHost : public KubeadmNode {
     const bool runs = word == "--data-dir=" + data ? runs_etcd() : word.ends_with("scheduler.conf");
     return runs ? std::vector{1} : std::vector<int>();
   }
+  bool runs(const Words& command) override {
+    const auto has_it = [&](const char* file) { return StaticPod(get(in(at::manifests, file))).words() == command; };
+    return has_kubelet && !std::ranges::contains(command, "--unknown") && std::ranges::any_of(component_files, has_it) &&
+           (command[0] != "etcd" || runs_etcd());
+  }
   void terminate(int /*process*/) override { renewals_at_restart = renewals; }
   void sleep(std::chrono::seconds time) override {
     tend_pods();
-    std::this_thread::sleep_for(std::chrono::milliseconds(time < std::chrono::seconds(15) ? 100 : 1) * time.count());
+    std::this_thread::sleep_for(std::chrono::milliseconds(time < std::chrono::seconds(15) ? pace : 1) * time.count());
   }
   bool runs_etcd() { return etcd_ && !etcd_->ended(); }
 
@@ -131,6 +137,7 @@ class PlayedHost : public KubeadmNode {
   void run_restore_pod();
   bool kubeadm(const Words& words);
   bool init_phase(const Words& words);
+  bool render();
   bool write_keys();
   bool write_control_plane(const std::string& version);
   bool write_etcd(const std::string& peers);

@@ -33,6 +33,7 @@ inline void PlayedHost::tend_pods() {
   if (manifest.empty() || runs_etcd() || (etcd_ && now - started_ < std::chrono::seconds(1))) return;
   if (!*has(in(data, "member")) && !may_begin_empty_) has_begun_empty = true;
   Words words = json::parse(in_plain(manifest))["spec"]["containers"][0]["command"];
+  words.append_range(json::parse(manifest)["spec"]["containers"][0].value("args", Words()));
   words[0] = etcd_program("etcd");
   words[1] = "--data-dir=" + outside(data);
   const auto output = OpenFile::in_memory();
@@ -105,6 +106,7 @@ inline bool PlayedHost::kubeadm(const Words& words) {
   if (words[1] == "upgrade") return upgrade(words);
   if (words[1] == "join") return join(json::parse(get(words[3]).substr(4)));
   if (words[1] == "certs") return in_phases({[&] { return ++renewals, true; }, [&] { return days_left = 365, true; }});
+  if (std::ranges::contains(words, "--dry-run")) return render();
   if (words[2] == "phase") return init_phase(words);
   may_begin_empty_ = true;
   return !*has(at::kubelet_conf) && !*has(in(data, "member")) &&
@@ -131,6 +133,24 @@ inline bool PlayedHost::init_phase(const Words& words) {
   return get(in(at::pki, "ca.key")) == "key" && *has(words.back().starts_with('/') ? words.back() : at::work);
 }
 
+inline bool PlayedHost::render() {
+  for (const auto* file : component_files) {
+    const auto patch = [&](const char* ending) {
+      return json::parse(get(in(at::work, "patches/" + component_of(file) + ending)), nullptr, false);
+    };
+    json pod{{"metadata", {}}, {"spec", {}}};
+    if (const auto first = patch("0+json.json"); first.is_array()) pod.patch_inplace(first);
+    if (auto second = patch("1+strategic.json"); second.is_object()) {
+      pod["spec"]["containers"][0].update(second["spec"]["containers"][0]);
+      pod["spec"]["containers"][0].erase("name");
+      second["spec"].erase("containers");
+      pod.merge_patch(second);
+    }
+    put(in(at::dry_run, file), pod.dump(2));
+  }
+  return true;
+}
+
 inline bool PlayedHost::write_keys() {
   for (const char* file : {"ca.key", "apiserver.key", "etcd/healthcheck-client.crt", "etcd/healthcheck-client.key"})
     put(in(at::pki, file), "key");
@@ -140,12 +160,12 @@ inline bool PlayedHost::write_keys() {
 }
 
 inline json pod_with(const std::string& image, const Words& command) {
-  return {{"spec", {{"containers", json::array({json{{"image", image}, {"command", command}}})}}}};
+  return {{"metadata", {{"name", "pod"}}}, {"spec", {{"containers", json::array({json{{"image", image}, {"command", command}}})}}}};
 }
 
 inline bool PlayedHost::write_control_plane(const std::string& version) {
   for (const auto* file : std::span(component_files).subspan(1))
-    put(in(at::manifests, file), pod_with("registry:5000/kube:" + version, {"kube", "--etcd-servers=here"}).dump(2));
+    put(in(at::manifests, file), pod_with("registry:5000/kube:" + version, {component_of(file), "--etcd-servers=here"}).dump(2));
   return true;
 }
 

@@ -74,6 +74,18 @@ Changes plan_note(const NodeFacts& facts, const std::string& version) {
   return out;
 }
 
+Result<void> check_no_restore(const NodeFacts& facts) {
+  if (facts.stopped.empty()) return {};
+  return fail(Code::conflict, "a restore of this member hasn't ended: run kubectl endstate restore again");
+}
+
+reconcile::Error edited_by_hand(const NodeFacts& facts, const std::string& manifest) {
+  return {Code::invalid,
+          std::format("{} was edited by hand, and an upgrade would lose that:{} Put it into the ConfigMap kubeadm-config or a "
+                      "patch, and run: sh /etc/endstate/kubeadm/steps.sh accept",
+                      manifest, difference(facts.journal.manifests.at(manifest), facts.manifest(manifest).value_or("")))};
+}
+
 Result<void> check_upgrade(const NodeFacts& facts, const std::string& version) {
   const auto& journal = facts.journal;
   if (!facts.is_member() || journal.version == version) return {};
@@ -83,12 +95,9 @@ Result<void> check_upgrade(const NodeFacts& facts, const std::string& version) {
     return fail(Code::invalid, std::format("a control plane can't go down from {} to {}: go on with the upgrade (kubectl endstate "
                                            "rollout retry)",
                                            journal.version, version));
-  if (!facts.stopped.empty()) return fail(Code::conflict, "a restore of this member hasn't ended: run kubectl endstate restore again");
+  if (auto ended = check_no_restore(facts); !ended) return ended;
   for (const auto& [name, accepted] : journal.manifests)
-    if (const auto now = facts.manifest(name).value_or(""); now != accepted && !is_of_killed_upgrade(facts, name))
-      return fail(Code::invalid, std::format("{} was edited by hand, and an upgrade would lose that:{} Put it into the ConfigMap "
-                                             "kubeadm-config or a patch, and run: sh /etc/endstate/kubeadm/steps.sh accept",
-                                             name, difference(accepted, now)));
+    if (facts.manifest(name) != accepted && !is_of_killed_upgrade(facts, name)) return fail(edited_by_hand(facts, name));
   if (facts.free_bytes / 3 <= facts.data_bytes)
     return fail(Code::unavailable,
                 std::format("kubeadm copies etcd's data into {}, and that disk needs three times their size free", at::kubeadm_copies));

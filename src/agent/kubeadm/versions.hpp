@@ -9,6 +9,8 @@ namespace endstate::agent::kubeadm {
 Changes plan_acceptance(const NodeFacts& facts);
 Changes plan_note(const NodeFacts& facts, const std::string& version);
 
+Result<void> check_no_restore(const NodeFacts& facts);
+reconcile::Error edited_by_hand(const NodeFacts& facts, const std::string& manifest);
 Result<void> check_upgrade(const NodeFacts& facts, const std::string& version);
 
 bool needs_upgrade(const NodeFacts& facts, const std::string& version);

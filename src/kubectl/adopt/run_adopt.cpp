@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/kubeadm_node.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/model/members.hpp"
@@ -39,6 +40,9 @@ Result<std::map<std::string, std::string>> read_patches(const std::string& folde
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
     const auto name = entry.path().filename().string();
     if (!name.ends_with(".yaml") && !name.ends_with(".json")) continue;  // as kubeadm
+    if (name.ends_with(v1alpha1::kubeadm::own_patch_suffix))
+      return fail(Code::invalid,
+                  "--patches: " + name + " has the settings of a former Cluster: move them into the ConfigMap kubeadm-config");
     auto text = read_whole_file(entry.path().string());
     if (!text || name.find_first_of(" \n") != std::string::npos)
       return fail(Code::invalid, "--patches: " + name + ": " + (text ? "rename it without blanks" : text.error().message));

@@ -349,7 +349,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -380,7 +380,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -411,7 +411,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -442,7 +442,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string

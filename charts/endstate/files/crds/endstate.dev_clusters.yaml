@@ -1151,7 +1151,7 @@ spec:
                       minimum: 600
                       maximum: 31536000
                     authentication:
-                      description: authentication describes the OIDC issuers whose tokens the API server accepts. An edit, also of its ConfigMap, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only.
+                      description: "authentication describes the OIDC issuers whose tokens the API server accepts. An edit, also of its ConfigMap, is rolled out within the budgets. It isn't allowed for type External."
                       type: object
                       properties:
                         configRef:
@@ -1169,7 +1169,7 @@ spec:
                       required:
                         - configRef
                     audit:
-                      description: "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what it refers to, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."
+                      description: "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what it refers to, is rolled out within the budgets. It isn't allowed for type External."
                       type: object
                       properties:
                         policyRef:
@@ -1197,7 +1197,7 @@ spec:
                           required:
                             - name
                     components:
-                      description: "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is rolled out, and rolled back if it fails, as a version is. It is allowed for type Hosted only."
+                      description: "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is rolled out, and rolled back if it fails, as a version is. It isn't allowed for type External, and has no resources for type Machines."
                       type: object
                       properties:
                         etcd:
@@ -1205,7 +1205,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -1236,7 +1236,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -1267,7 +1267,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -1298,7 +1298,7 @@ spec:
                           type: object
                           properties:
                             args:
-                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                               type: array
                               items:
                                 type: string
@@ -1366,8 +1366,8 @@ spec:
                           maxItems: 2
                           x-kubernetes-list-type: set
                   x-kubernetes-validations:
-                    - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && !has(self.encryption))"
-                      message: "certificateSeconds, authentication, audit and encryption are for type Hosted only: leave them out for External"
+                    - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.encryption) && (self.type == 'Machines' || (!has(self.authentication) && !has(self.audit))))"
+                      message: "certificateSeconds and encryption are for type Hosted only, and External has no authentication and audit: leave them out"
                     - rule: "self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))"
                       message: "exposure and tunnel are for type Hosted only: leave them out for External"
                     - rule: "!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))"
@@ -1376,8 +1376,8 @@ spec:
                       message: "with the exposure NodePort the tunnel needs a port: write a free node port"
                     - rule: "!has(self.tunnel) || (has(self.tunnel.port) ? self.tunnel.port : 8132) != (has(self.endpoint) && has(self.endpoint.port) ? self.endpoint.port : 6443)"
                       message: "the tunnel needs a port of its own: choose one that isn't the endpoint's"
-                    - rule: "self.type == 'Hosted' || !has(self.components)"
-                      message: "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config"
+                    - rule: "self.type != 'External' || !has(self.components)"
+                      message: "endstate doesn't run the components of type External: leave them out"
                     - rule: "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || !has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))"
                       message: "etcd can't be added or removed with a size or a storageClassName: create another Cluster"
                     - rule: "has(self.machineSetRef) == (self.type == 'Machines')"
@@ -2259,7 +2259,7 @@ spec:
                                     type: object
                                     properties:
                                       args:
-                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                                         type: array
                                         items:
                                           type: string
@@ -2290,7 +2290,7 @@ spec:
                                     type: object
                                     properties:
                                       args:
-                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                                         type: array
                                         items:
                                           type: string
@@ -2321,7 +2321,7 @@ spec:
                                     type: object
                                     properties:
                                       args:
-                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                                         type: array
                                         items:
                                           type: string
@@ -2352,7 +2352,7 @@ spec:
                                     type: object
                                     properties:
                                       args:
-                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs. With type Machines, a flag that kubeadm sets is refused.
                                         type: array
                                         items:
                                           type: string

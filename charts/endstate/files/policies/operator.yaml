@@ -50,9 +50,9 @@ spec:
   policyName: operator.endstate.dev
   validationActions: [Deny]
 ---
-# The operator may write the Secrets of enrolments, the kubeconfigs that `adopt` has made and, if it has the rights to run control planes
-# (manifests/rbac/operator-hosted.yaml), also their keys. It may write no token of a ServiceAccount, which would give it the rights of that
-# account, and no bootstrap token of other programs.
+# The operator may write the Secrets of enrolments and of members' settings, the kubeconfigs that `adopt` has made and, if it has the rights
+# to run control planes (manifests/rbac/operator-hosted.yaml), also their keys. It may write no token of a ServiceAccount, which would give
+# it the rights of that account, and no bootstrap token of other programs.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -85,6 +85,7 @@ spec:
   - expression: >-
       variables.secret.metadata.name.startsWith('endstate-enrol-') || variables.secret.metadata.name.startsWith('endstate-host-') ||
       (request.operation == 'UPDATE' && oldObject.metadata.?labels[?'endstate.dev/component'].orValue('') == 'access') ||
+      (variables.component == 'settings' && variables.secret.metadata.name.contains('-settings-') && variables.secret.?type.orValue('') == 'Opaque') ||
       (request.namespace == 'kube-system' && variables.secret.metadata.name.startsWith('bootstrap-token-') && variables.component == 'enrolment') ||
       (!variables.secret.metadata.name.startsWith('bootstrap-token-') && authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed())
     message: >-

@@ -19,20 +19,29 @@ std::string settings_id(const ServerSettingsRequest& files) {
   return id.empty() ? id : id + reconcile::hash_of(files.authentication + "\n" + files.audit_policy + "\n" + files.webhook_hash);
 }
 
-void add_server_files(const Site& site, PodSketch& pod) {
-  const auto add = [&](const std::string& secret, std::string_view file, std::string_view flag) {
-    pod.files.push_back({secret, std::string(file), std::string(file)});
-    pod.flags.push_back(std::string(flag) + "=" + key_path(file));
+ServerFiles files_of_settings(std::string_view id, const std::string& prefix) {
+  ServerFiles out;
+  const auto add = [&](std::string_view file, std::string_view flag) {
+    out.names.emplace_back(file);
+    out.flags.push_back(std::string(flag) + "=" + prefix + std::string(file));
   };
-  const auto has = [&](std::string_view part) { return site.settings.find(part) != std::string::npos; };
-  const auto settings = std::string(settings_prefix) + site.settings;
-  if (has(with_authentication)) add(settings, authentication_file, "--authentication-config");
-  if (has(with_audit)) add(settings, audit_policy_file, "--audit-policy-file");
-  if (has(with_webhook))
-    add(settings, audit_webhook_file, "--audit-webhook-config-file");
-  else if (has(with_audit))
-    pod.flags.emplace_back("--audit-log-path=-");
-  if (!site.encryption_file.empty()) add(std::string(encryption_suffix), site.encryption_file, "--encryption-provider-config");
+  if (id.contains(with_authentication)) add(authentication_file, "--authentication-config");
+  if (id.contains(with_audit)) add(audit_policy_file, "--audit-policy-file");
+  if (id.contains(with_webhook))
+    add(audit_webhook_file, "--audit-webhook-config-file");
+  else if (id.contains(with_audit))
+    out.flags.emplace_back("--audit-log-path=-");
+  return out;
+}
+
+void add_server_files(const Site& site, PodSketch& pod) {
+  const auto files = files_of_settings(site.settings, key_path(""));
+  const auto secret = std::string(settings_prefix) + site.settings;
+  for (const auto& name : files.names) pod.files.push_back({secret, name, name});
+  pod.flags.append_range(files.flags);
+  if (site.encryption_file.empty()) return;
+  pod.files.push_back({std::string(encryption_suffix), site.encryption_file, site.encryption_file});
+  pod.flags.push_back("--encryption-provider-config=" + key_path(site.encryption_file));
 }
 
 MountedFiles mounted_files(const Site& site, const reconcile::Json& spec) {

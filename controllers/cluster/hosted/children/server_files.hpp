@@ -17,6 +17,11 @@ struct PodSketch;  // child_parts.hpp
 inline constexpr std::string_view settings_prefix = "settings-";
 
 std::string settings_id(const ServerSettingsRequest& files);  // empty if there are none
+// The keys of the Secret with that id, and the flags for an API server that finds each one at `prefix` and its name.
+struct ServerFiles {
+  std::vector<std::string> names, flags;
+};
+ServerFiles files_of_settings(std::string_view id, const std::string& prefix);
 void add_server_files(const Site& site, PodSketch& pod);
 
 // What the spec of an API server's Deployment has; empty: none.

@@ -42,7 +42,7 @@ void remove_unused_files(HostedPass& pass, const OwnSettings& wanted) {
 }  // namespace
 
 std::optional<OwnSettings> read_own_settings(HostedPass& pass) {
-  auto read = wanted_settings(pass.in, pass.site);
+  auto read = wanted_settings(pass.in.cluster, pass.in.facts.settings, &pass.site);
   if (!read.queries.empty()) pass.look_again_after(read.files || read.problem ? settings_poll : std::chrono::seconds(1));
   for (auto& query : read.queries) pass.out.queries.push_back(std::move(query));
   OwnSettings out{.components = pass.in.cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{})};

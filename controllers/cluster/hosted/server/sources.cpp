@@ -27,7 +27,7 @@ std::string host_of_url(std::string_view url) {
 
 // An API server is ready without its issuer or webhook, so nothing else would tell that its NetworkPolicy blocks them. What a name resolves
 // to isn't known here.
-std::string why_blocked(const Site& site, std::string_view url) {
+std::string why_blocked(const Site* site, std::string_view url) {
   const auto host = host_of_url(url);
   const auto address = canonical_address(host);
   const auto allows = [&](const std::string& range) {
@@ -35,7 +35,7 @@ std::string why_blocked(const Site& site, std::string_view url) {
     return !address || (in_range(parts.cidr, *address) &&
                         std::ranges::none_of(parts.except, [&](const std::string& except) { return in_range(except, *address); }));
   };
-  if (site.former_egress || std::ranges::any_of(site.network.egress, allows)) return {};
+  if (site == nullptr || site->former_egress || std::ranges::any_of(site->network.egress, allows)) return {};
   return "API servers may not call " + std::string(cut(host, 253)) + ": add its address to the chart's value hostedControlPlanes.egress";
 }
 
@@ -49,7 +49,7 @@ bool closes_probes(const nlohmann::json& anonymous) {
   return reconcile::value_at(anonymous, "/enabled") != true || (!conditions.empty() && !(opens("/livez") && opens("/readyz")));
 }
 
-std::string authentication_fault(const Site& site, const nlohmann::json& config) {
+std::string authentication_fault(const Site* site, const nlohmann::json& config) {
   if (reconcile::text_at(config, "kind") != "AuthenticationConfiguration") return "its kind must be AuthenticationConfiguration";
   if (closes_probes(reconcile::value_at(config, "/anonymous")))
     return "anonymous must be enabled for the paths /livez and /readyz, or no API server would become ready";
@@ -71,11 +71,12 @@ std::string audit_policy_fault(const nlohmann::json& policy) {
 
 class SourceReader {
  public:
-  SourceReader(const HostedInput& in, const Site& site) : in_(in), site_(site) {}
+  SourceReader(const v1alpha1::Cluster& cluster, const SettingsSources& sources, const Site* site)
+      : cluster_(cluster), sources_(sources), site_(site) {}
 
   WantedSettings run() {
     constexpr int deepest = 32;
-    const auto& plane = in_.cluster.spec.control_plane;
+    const auto& plane = cluster_.spec.control_plane;
     const auto& config_map = reconcile::resource_of<reconcile::ConfigMap>;
     ServerSettingsRequest files;
     if (plane.authentication)
@@ -97,17 +98,20 @@ class SourceReader {
   template <class Check>
   std::string read(std::string_view source, const reconcile::Resource& resource, const v1alpha1::NameRef& ref, const Check& fault_of) {
     const auto id = std::string(source) + ref.name.str();
-    out_.queries.push_back(
-        {.id = id, .resource = &resource, .name_space = site_.name_space, .name = ref.name.str(), .max_age = settings_poll / 2});
-    const auto found = in_.facts.settings.find(id);
-    if (found == in_.facts.settings.end()) {
+    out_.queries.push_back({.id = id,
+                            .resource = &resource,
+                            .name_space = cluster_.metadata.name_space.str(),
+                            .name = ref.name.str(),
+                            .max_age = settings_poll / 2});
+    const auto found = sources_.find(id);
+    if (found == sources_.end()) {
       is_complete_ = false;
       return {};
     }
     const auto fault = found->second.problem.empty() ? fault_of(found->second) : found->second.problem;
     if (fault.empty()) return found->second.text;
     is_complete_ = false;
-    const auto kind = std::string(resource.kind), name = site_.name_space + "/" + ref.name.str();
+    const auto kind = std::string(resource.kind), name = cluster_.metadata.name_space.str() + "/" + ref.name.str();
     if (!out_.problem)
       out_.problem = HostedProblem{v1alpha1::reason::settings_invalid, kind, name, kind + " " + ref.name.str() + ": " + fault};
     return {};
@@ -118,14 +122,17 @@ class SourceReader {
     return {};
   }
 
-  const HostedInput& in_;
-  const Site& site_;
+  const v1alpha1::Cluster& cluster_;
+  const SettingsSources& sources_;
+  const Site* site_;
   WantedSettings out_;
   bool is_complete_ = true;
 };
 
 }  // namespace
 
-WantedSettings wanted_settings(const HostedInput& input, const Site& site) { return SourceReader(input, site).run(); }
+WantedSettings wanted_settings(const v1alpha1::Cluster& cluster, const SettingsSources& sources, const Site* site) {
+  return SourceReader(cluster, sources, site).run();
+}
 
 }  // namespace endstate::cluster

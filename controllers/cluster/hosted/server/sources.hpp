@@ -20,6 +20,8 @@ struct WantedSettings {
   std::optional<HostedProblem> problem;
   std::vector<reconcile::Query> queries;
 };
-WantedSettings wanted_settings(const HostedInput& input, const Site& site);
+using SettingsSources = decltype(HostedFacts::settings);
+// `site` is null for members, whose API servers may call any address.
+WantedSettings wanted_settings(const v1alpha1::Cluster& cluster, const SettingsSources& sources, const Site* site);
 
 }  // namespace endstate::cluster

@@ -1,0 +1,87 @@
+#include "controllers/cluster/members/settings_package.hpp"
+
+#include <format>
+#include <nlohmann/json.hpp>
+
+#include "apis/v1alpha1/kubeadm_node.hpp"
+#include "controllers/cluster/hosted/children/own_settings.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
+#include "reconcile/json/encode.hpp"
+
+namespace endstate::cluster {
+namespace {
+
+// The unit does nothing, but with it the agent runs the hook PreStart also when it goes back to the former version.
+constexpr std::string_view member_settings_unit = R"([Unit]
+Description=The Cluster's own settings of this member of the control plane
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/true
+
+[Install]
+WantedBy=multi-user.target
+)";
+
+std::string static_pod_of(ControlPlanePart part) { return (part == ControlPlanePart::etcd ? "" : "kube-") + std::string(suffix(part)); }
+
+std::string patch_of_member(ControlPlanePart part, const nlohmann::json& args, bool has_files) {
+  using nlohmann::json;
+  namespace node = v1alpha1::kubeadm;
+  json out, container{{"name", static_pod_of(part)}, {"args", args}};
+  out["metadata"]["annotations"][std::string(node::own_args_note)] = args.dump();
+  if (has_files) {
+    container["volumeMounts"] =
+        json::array({json{{"name", node::server_files_volume}, {"mountPath", node::server_files}, {"readOnly", true}}});
+    out["spec"]["volumes"] = json::array({json{{"name", node::server_files_volume}, {"hostPath", {{"path", node::server_files}}}}});
+  }
+  out["spec"]["containers"] = json::array({container});
+  return out.dump();
+}
+
+}  // namespace
+
+v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster, const v1alpha1::ClusterComponents& components,
+                                                        const std::string& files) {
+  namespace node = v1alpha1::kubeadm;
+  v1alpha1::MachinePackageVersion out;
+  auto& spec = out.spec;
+  const auto server = files_of_settings(files, std::format("{}/{}-", node::server_files, files));
+  for (const auto part : all_parts) {
+    const bool has_files = part == ControlPlanePart::api_server && !files.empty();
+    std::vector<reconcile::Text> args;
+    if (has_files) args.assign(server.flags.begin(), server.flags.end());
+    auto all = nlohmann::json::array();
+    for (const auto& flag : with_own_args(std::move(args), own_part(components, part).args)) all.push_back(flag.view());
+    if (!all.empty())
+      spec.files.push_back({.path = std::format("{}/{}{}", node::patches_folder, static_pod_of(part), node::own_patch_suffix),
+                            .content = patch_of_member(part, all, has_files)});
+  }
+  for (const auto& name : server.names)
+    spec.files.push_back({.path = std::format("{}/{}-{}", node::given_server_files, files, name),
+                          .secret_ref = v1alpha1::FileSecret{std::format("{}-{}{}", cluster, settings_prefix, files), name}});
+  spec.package_name = node::own_settings_slot;
+  spec.version = "1";
+  spec.disruption = v1alpha1::Disruption::restart_service;
+  spec.service = {.unit = "endstate-control-plane-settings.service", .content = member_settings_unit};
+  const auto step = [](const std::string& name, v1alpha1::HookPoint point) -> v1alpha1::Hook {
+    return {.name = name,
+            .point = point,
+            .command = {"/bin/sh", "-c", R"(exec "$ENDSTATE_AGENT" --kubeadm )" + name},
+            .timeout = std::chrono::minutes(40)};
+  };
+  // A removal changes no manifest, because it can't be rolled back, and comes before the reset of a member that may be broken.
+  spec.hooks = {step("settings", v1alpha1::HookPoint::pre_start), step("end-settings", v1alpha1::HookPoint::post_uninstall)};
+  out.metadata.name = std::format("{}-{}", node::own_settings_slot, reconcile::hash_of(reconcile::encode(spec)));
+  return out;
+}
+
+std::string fault_for_members(const v1alpha1::ClusterComponents& components) {
+  for (const auto part : all_parts)
+    if (own_part(components, part).resources != v1alpha1::ComponentResources{})
+      return std::format("controlPlane.components.{}.resources: members get these from a patch of kubeadm", component_name(part));
+  return fault_in(components);
+}
+
+}  // namespace endstate::cluster

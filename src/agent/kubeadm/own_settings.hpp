@@ -1,0 +1,19 @@
+// Gives a member's static pods the Cluster's own settings, as the patches have them (apis/v1alpha1/kubeadm_node.hpp). Pure.
+//
+// kubeadm applies a patch to the manifest that the member has, so nothing else changes, and no API server is needed. The journal's
+// manifests are replaced only when all components run, so they are the way back.
+#pragma once
+#include "src/agent/kubeadm/changes.hpp"
+#include "src/agent/kubeadm/facts.hpp"
+
+namespace endstate::agent::kubeadm {
+
+// In this order. Only the first does anything on a host that has yet to join.
+Changes plan_server_files(const NodeFacts& facts);
+Result<Changes> plan_rendering(const NodeFacts& facts);
+Result<Changes> plan_new_manifests(const NodeFacts& facts);
+
+Changes plan_former_manifests(const NodeFacts& facts);
+Changes plan_end_of_settings(const NodeFacts& facts);
+
+}  // namespace endstate::agent::kubeadm

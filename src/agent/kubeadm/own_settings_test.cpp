@@ -1,0 +1,118 @@
+#include "controllers/cluster/members/settings_package.hpp"
+#include "src/agent/kubeadm/testing_programs.hpp"
+
+using namespace endstate::agent::kubeadm;
+using namespace endstate::agent::kubeadm::testing;
+using Catch::Contains;
+
+namespace {
+
+// Puts the package's files on the host, as the agent does.
+void install_settings(PlayedHost& host, const endstate::v1alpha1::ClusterComponents& components, const std::string& files = {}) {
+  for (const auto folder : {given::patches_folder, given::given_server_files}) fs::remove_all(host.outside(std::string(folder)));
+  for (const auto& file : endstate::cluster::member_settings_package("prod", components, files).spec.files)
+    host.put(file.path.str(), file.secret_ref ? "of " + files : file.content.str());
+}
+
+Files manifests_of(const PlayedHost& host) { return observe(host)->manifests; }
+std::string flag_of(const PlayedHost& host, const char* file, const char* name) { return observe(host)->pod(file).flag(name); }
+
+}  // namespace
+
+TEST_CASE("settings that are interrupted at any point are finished, or taken back", "[member]") {
+  const auto fault = GENERATE(Fault::killed, Fault::without_power, Fault::failed);
+  World world;
+  world.add_member(), world.add_member();
+  auto& host = world.add_member();
+  host.pace = 2;
+  const auto plain = manifests_of(host);
+  const auto install = [&] {
+    install_settings(host, {.etcd = {.args = {"--snapshot-count=7000"}}, .kube_scheduler = {.args = {"--v=2"}}}, "audit-1");
+  };
+  bool goes_on = false;
+  const auto after = [&](bool has_ended) {
+    world.write(world.first());
+    host.has_kubelet = true;
+    if (fault == Fault::failed && !has_ended && observe(host)->journal.manifests == plain) CHECK(manifests_of(host) == plain);
+    if ((goes_on = !goes_on)) {
+      REQUIRE(host.steps.apply_settings());
+      CHECK(flag_of(host, etcd_file, "snapshot-count") == "7000");
+      CHECK(flag_of(host, "kube-scheduler.yaml", "v") == "2");
+      CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "of audit-1");
+      CHECK(host.steps.check("1.35.2"));
+    }
+    install_settings(host, {});
+    REQUIRE(host.steps.apply_settings());
+    CHECK(manifests_of(host) == plain);
+    CHECK(observe(host)->journal.manifests == plain);
+    CHECK(observe(host)->in_server_files.empty());
+    CHECK(world.writes_in(host) == world.writes);
+  };
+  at_each_point(
+      "settings", host, fault, install, [&] { return host.steps.apply_settings().has_value(); }, after);
+}
+
+TEST_CASE("a member keeps the settings that it has if the new ones can't work", "[member]") {
+  World world;
+  auto& host = world.add_member();
+  host.pace = 0;
+  install_settings(host, {.kube_api_server = {.args = {"--event-ttl=3h"}}}, "audit-1");
+  REQUIRE(host.steps.apply_settings());
+  std::string cause;
+  SECTION("a component doesn't start") {
+    install_settings(host, {.kube_api_server = {.args = {"--event-ttl=4h"}}, .kube_scheduler = {.args = {"--unknown"}}}, "audit-2");
+    cause = "kube-scheduler isn't ready";
+  }
+  SECTION("kubeadm sets that flag") {
+    install_settings(host, {.kube_scheduler = {.args = {"--etcd-servers=there"}}});
+    cause = "kube-scheduler.yaml has --etcd-servers from the ConfigMap kubeadm-config";
+  }
+  SECTION("its args were edited by hand") {
+    const auto path = in(at::manifests, api_server_file);
+    auto pod = json::parse(host.get(path));
+    pod["spec"]["containers"][0]["args"].push_back("--v=9");
+    host.put(path, pod.dump(2));
+    install_settings(host, {});
+    cause = "kube-apiserver.yaml was edited by hand";
+  }
+  const auto before = manifests_of(host);
+  const auto refused = host.steps.apply_settings();
+  REQUIRE_FALSE(refused);
+  CHECK_THAT(refused.error().message, Contains(cause));
+  CHECK(manifests_of(host) == before);
+  CHECK(observe(host)->in_server_files == Words{"audit-1-audit-policy.json"});
+}
+
+TEST_CASE("a host that has yet to join only gets the API server's files", "[member]") {
+  World world;
+  auto& host = world.add_host();
+  install_settings(host, {}, "authn-1");
+  REQUIRE(host.steps.apply_settings());
+  CHECK(host.get("/etc/kubernetes/endstate/authn-1-authentication.json") == "of authn-1");
+  CHECK(manifests_of(host).empty());
+  install_settings(host, {});
+  REQUIRE(host.steps.end_settings());
+  CHECK(observe(host)->in_server_files.empty());
+}
+
+TEST_CASE("a member keeps the API server's files until it is reset", "[member]") {
+  World world;
+  world.add_member();
+  auto& host = world.add_member();
+  host.pace = 0;
+  install_settings(host, {}, "audit-1");
+  REQUIRE(host.steps.apply_settings());
+  install_settings(host, {});
+  REQUIRE(host.steps.end_settings());
+  CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "of audit-1");
+  host.pace = 100;
+  REQUIRE(host.steps.leave());
+  CHECK(observe(host)->in_server_files.empty());
+}
+
+TEST_CASE("a static pod is judged by its own probes", "[member]") {
+  const StaticPod pod(R"({"spec": {"containers": [{"ports": [{"name": "probe-port", "containerPort": 2381}],
+    "livenessProbe": {"httpGet": {"host": "::1", "path": "/livez", "port": "probe-port", "scheme": "HTTP"}},
+    "readinessProbe": {"httpGet": {"path": "/readyz", "port": 6443, "scheme": "HTTPS"}}}]}})");
+  CHECK(pod.probe_urls() == Words{"http://[::1]:2381/livez", "https://127.0.0.1:6443/readyz"});
+}
