@@ -391,7 +391,10 @@ TEST_CASE("a package that starts the agent's steps of kubeadm waits for an agent
     m.spec.packages = {{"kubelet", {"k-2"}}};
   });
   CHECK(plan(in).permit.has_value() == (has == "0.3.0"));
-  if (has == "0.2.0") CHECK_THAT(status_after(in).blocked_by.value().message.str(), Catch::Contains("the package k-2 needs 0.3.0"));
+  if (has == "0.3.0") return;
+  const auto status = status_after(in);
+  REQUIRE(status.blocked_by);
+  CHECK_THAT(status.blocked_by->message.str(), Catch::Contains("the package k-2 needs 0.3.0"));
 }
 
 TEST_CASE("an update keeps its id while it waits, and never gets that of an earlier one", "[machine]") {

@@ -87,19 +87,19 @@ std::string_view settings_among(const Slots& slots) {
 std::optional<Slots> slots_with_settings(TopologyPass& p, const api::MachineSet& members) {
   const auto& present = members.spec.template_.spec.packages;
   const auto components = p.written.control_plane.components.value_or(api::ClusterComponents{});
-  auto read = cluster::wanted_settings(p.cluster, p.s.settings_sources, nullptr);
+  auto read = cluster::wanted_settings(p.cluster, *p.s.settings_sources, nullptr);
   if (!read.queries.empty())
     reconcile::look_again(p.plan.again, read.files || read.problem ? cluster::settings_poll : std::chrono::seconds(1));
   p.plan.queries.append_range(read.queries);
-  if (auto fault = cluster::fault_for_members(components); !fault.empty())
+  if (auto fault = cluster::fault_for_members(components, read.files.value_or(cluster::ServerSettingsRequest())); !fault.empty())
     read.problem = cluster::HostedProblem{api::reason::settings_invalid, "Cluster", p.cluster.metadata.name.str(), std::move(fault)};
   if (read.problem) return p.problem(read.problem->reason, read.problem->kind, read.problem->name, read.problem->message), std::nullopt;
   if (!read.files) return p.progress("the settings of the control plane are being read"), std::nullopt;
   const auto& name = p.cluster.metadata.name;
-  auto package = cluster::member_settings_package(name.view(), components, cluster::settings_id(*read.files));
+  auto package = cluster::member_settings_package(name.view(), components, *read.files);
   const bool is_prepared = members.metadata.annotations.has(rolled_out_settings);
   if (!is_prepared && package.spec.files.empty() && settings_among(present).empty()) return present;
-  if (!is_prepared) package = cluster::member_settings_package(name.view(), {}, "");
+  if (!is_prepared) package = cluster::member_settings_package(name.view(), {}, {});
   const auto secret = secret_in(package);
   if (const auto* found = secret.empty() ? nullptr : stored_secret(p, secret, true); !secret.empty() && (found == nullptr || !*found)) {
     if (found != nullptr) create_settings_secret(p, secret, std::move(*read.files));

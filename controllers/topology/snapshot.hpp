@@ -51,12 +51,12 @@ struct TopologySnapshot {
   std::vector<std::string> architectures{};                              // of the Hosts that its machines have, or could get; sorted
   Ref<api::ReleaseChannel> channel{};
   package::Adding adding{};
-  std::string bootstrap_address{};               // empty: `bootstrap` hasn't made the meta cluster
-  std::vector<std::string> exposure_types{};     // that the installation allows
-  std::optional<MetaCluster> meta{};             // nullopt: not read yet
-  std::string meta_error{};                      // why it couldn't be read
-  std::vector<reconcile::Query> meta_queries{};  // that read it
-  cluster::SettingsSources settings_sources{};
+  std::string bootstrap_address{};                             // empty: `bootstrap` hasn't made the meta cluster
+  std::vector<std::string> exposure_types{};                   // that the installation allows
+  std::optional<MetaCluster> meta{};                           // nullopt: not read yet
+  std::string meta_error{};                                    // why it couldn't be read
+  std::vector<reconcile::Query> meta_queries{};                // that read it
+  std::optional<cluster::SettingsSources> settings_sources{};  // nullopt in a preview, which leaves the members' settings as they are
   std::map<std::string, std::optional<reconcile::ObjectMeta>> stored_settings{};  // by name, if there is an answer; nullopt: it is missing
   std::vector<reconcile::Outcome> failures{};
   bool fresh = true;

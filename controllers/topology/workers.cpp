@@ -210,7 +210,7 @@ void plan_workers(TopologyPass& p) {
     if (is_listed(*set) || set->metadata.deleting()) continue;
     if (set->metadata.labels.has(api::label::pool))
       remove_set(p, *set);
-    else if (set->metadata.name == member_set_of(p.written.control_plane))
+    else if (p.s.settings_sources && set->metadata.name == member_set_of(p.written.control_plane))
       follow_cluster(p, *set);
     else
       follow_version(p, *set);

@@ -21,13 +21,19 @@ story_own_settings() {
   check "whose etcd has the quota" grep '^etcd_server_quota_backend_bytes 3.22' <(in_host h2 curl -s http://127.0.0.1:2381/metrics)
   check "whose API server has the issuer" member_runs kube-apiserver --authentication-config=/etc/kubernetes/endstate/
   check "and keeps an audit log" is_audited first
-  check "the controller manager's manifest is as it was" test -z "$(grep args: "$hosts/h2/etc/kubernetes/manifests/kube-controller-manager.yaml")"
+  check "the controller manager's manifest is as it was" \
+    test -z "$(grep args: "$hosts/h2/etc/kubernetes/manifests/kube-controller-manager.yaml")"
   cp "$hosts/h2/etc/kubernetes/manifests/kube-apiserver.yaml" "$RUN_DIR/good.yaml"
-  edit_plane '{"components": {"kubeAPIServer": {"args": ["--no-such-flag=1"]}}}'
+  kubectl_admin create secret generic sink --from-literal value='{current-context: c, clusters: [{name: c,
+    cluster: {server: "https://127.0.0.1:1"}}], contexts: [{name: c, context: {cluster: c}}]}'
+  edit_plane '{"audit": {"webhookSecretRef": {"name": "sink"}}, "components": {"kubeAPIServer": {"args": ["--no-such-flag=1"]}}}'
+  check "a Secret that isn't for hosts is refused" patiently 30 stalls_with "needs the label endstate.dev/for-hosts"
+  kubectl_admin label secret sink endstate.dev/for-hosts=true
   timed "a flag that stops the only API server is rejected, with its words" patiently 420 stalls_with "unknown flag: --no-such-flag"
   check "the member has its former manifest" cmp "$RUN_DIR/good.yaml" "$hosts/h2/etc/kubernetes/manifests/kube-apiserver.yaml"
-  edit_plane '{"components": {"kubeAPIServer": null}}'
+  edit_plane '{"audit": {"webhookSecretRef": null}, "components": {"kubeAPIServer": null}}'
   timed "the edit is taken back" patiently 300 is_settled
+  check "and its Secret is deleted" patiently 30 answers "" kubectl_admin get secrets -l endstate.dev/component=settings -o name
 }
 
 story_runtime() {
@@ -54,5 +60,4 @@ story_own_settings_end() {
   timed "the settings are taken away" patiently 420 is_settled
   check "no manifest has them" test -z "$(grep -r endstate "$hosts/h2/etc/kubernetes/manifests")"
   check "their files are gone" test -z "$(ls "$hosts/h2/etc/kubernetes/endstate")"
-  check "and so is their Secret" patiently 30 answers "" kubectl_admin get secrets -l endstate.dev/component=settings -o name
 }

@@ -43,13 +43,14 @@ std::string patch_of_member(ControlPlanePart part, const nlohmann::json& args, b
 }  // namespace
 
 v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster, const v1alpha1::ClusterComponents& components,
-                                                        const std::string& files) {
+                                                        const ServerSettingsRequest& files) {
   namespace node = v1alpha1::kubeadm;
   v1alpha1::MachinePackageVersion out;
   auto& spec = out.spec;
-  const auto server = files_of_settings(files, std::format("{}/{}-", node::server_files, files));
+  const auto id = settings_id(files);
+  const auto server = files_of_settings(id, std::format("{}/{}-", node::server_files, id));
   for (const auto part : all_parts) {
-    const bool has_files = part == ControlPlanePart::api_server && !files.empty();
+    const bool has_files = part == ControlPlanePart::api_server && !id.empty();
     std::vector<reconcile::Text> args;
     if (has_files) args.assign(server.flags.begin(), server.flags.end());
     auto all = nlohmann::json::array();
@@ -58,9 +59,14 @@ v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster
       spec.files.push_back({.path = std::format("{}/{}{}", node::patches_folder, static_pod_of(part), node::own_patch_suffix),
                             .content = patch_of_member(part, all, has_files)});
   }
-  for (const auto& name : server.names)
-    spec.files.push_back({.path = std::format("{}/{}-{}", node::given_server_files, files, name),
-                          .secret_ref = v1alpha1::FileSecret{std::format("{}-{}{}", cluster, settings_prefix, files), name}});
+  for (const auto& name : server.names) {
+    auto& file = spec.files.emplace_back();
+    file.path = std::format("{}/{}-{}", node::given_server_files, id, name);
+    if (name == audit_webhook_file)
+      file.secret_ref = {std::format("{}-{}{}", cluster, settings_prefix, id), name};
+    else
+      file.content = name == authentication_file ? files.authentication : files.audit_policy;
+  }
   spec.package_name = node::own_settings_slot;
   spec.version = "1";
   spec.disruption = v1alpha1::Disruption::restart_service;
@@ -77,7 +83,10 @@ v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster
   return out;
 }
 
-std::string fault_for_members(const v1alpha1::ClusterComponents& components) {
+std::string fault_for_members(const v1alpha1::ClusterComponents& components, const ServerSettingsRequest& files) {
+  constexpr std::size_t longest_file = 64 << 10;
+  if (files.authentication.size() > longest_file) return "controlPlane.authentication: members take at most 64 KiB";
+  if (files.audit_policy.size() > longest_file) return "controlPlane.audit: members take a Policy of at most 64 KiB";
   for (const auto part : all_parts)
     if (own_part(components, part).resources != v1alpha1::ComponentResources{})
       return std::format("controlPlane.components.{}.resources: members get these from a patch of kubeadm", component_name(part));

@@ -6,13 +6,15 @@
 
 #include "apis/v1alpha1/component_settings.hpp"
 #include "apis/v1alpha1/packages.hpp"
+#include "controllers/pki/file_requests.hpp"
 
 namespace endstate::cluster {
 
-// `files` is the id of the API server's files (hosted/children/server_files.hpp). Without settings the package has no files.
+// Without settings the package has no files. Only the webhook's kubeconfig comes from a Secret (hosted/children/server_files.hpp), because
+// the agent hides each word of a Secret in its reports.
 v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster, const v1alpha1::ClusterComponents& components,
-                                                        const std::string& files);
+                                                        const ServerSettingsRequest& files);
 // Returns why members can't have these settings, or "".
-std::string fault_for_members(const v1alpha1::ClusterComponents& components);
+std::string fault_for_members(const v1alpha1::ClusterComponents& components, const ServerSettingsRequest& files);
 
 }  // namespace endstate::cluster

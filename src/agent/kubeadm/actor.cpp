@@ -21,7 +21,7 @@ namespace {
 using namespace std::chrono_literals;
 using std::filesystem::path;
 
-constexpr std::size_t longest_cause = 360;
+constexpr std::size_t longest_cause = 210;  // with what comes before it, it must fit into the end of a hook's output that is reported
 
 // The end of kubeadm's output is advice and a stack.
 std::string cause_in(const std::string& log) {

@@ -8,10 +8,10 @@ using Catch::Contains;
 namespace {
 
 // Puts the package's files on the host, as the agent does.
-void install_settings(PlayedHost& host, const endstate::v1alpha1::ClusterComponents& components, const std::string& files = {}) {
+void install_settings(PlayedHost& host, const endstate::v1alpha1::ClusterComponents& components, const std::string& policy = {}) {
   for (const auto folder : {given::patches_folder, given::given_server_files}) fs::remove_all(host.outside(std::string(folder)));
-  for (const auto& file : endstate::cluster::member_settings_package("prod", components, files).spec.files)
-    host.put(file.path.str(), file.secret_ref ? "of " + files : file.content.str());
+  for (const auto& file : endstate::cluster::member_settings_package("prod", components, {.audit_policy = policy}).spec.files)
+    host.put(file.path.str(), file.content.str());
 }
 
 Files manifests_of(const PlayedHost& host) { return observe(host)->manifests; }
@@ -27,7 +27,7 @@ TEST_CASE("settings that are interrupted at any point are finished, or taken bac
   host.pace = 2;
   const auto plain = manifests_of(host);
   const auto install = [&] {
-    install_settings(host, {.etcd = {.args = {"--snapshot-count=7000"}}, .kube_scheduler = {.args = {"--v=2"}}}, "audit-1");
+    install_settings(host, {.etcd = {.args = {"--snapshot-count=7000"}}, .kube_scheduler = {.args = {"--v=2"}}}, "first");
   };
   bool goes_on = false;
   const auto after = [&](bool has_ended) {
@@ -38,7 +38,7 @@ TEST_CASE("settings that are interrupted at any point are finished, or taken bac
       REQUIRE(host.steps.apply_settings());
       CHECK(flag_of(host, etcd_file, "snapshot-count") == "7000");
       CHECK(flag_of(host, "kube-scheduler.yaml", "v") == "2");
-      CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "of audit-1");
+      CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "first");
       CHECK(host.steps.check("1.35.2"));
     }
     install_settings(host, {});
@@ -56,11 +56,11 @@ TEST_CASE("a member keeps the settings that it has if the new ones can't work", 
   World world;
   auto& host = world.add_member();
   host.pace = 0;
-  install_settings(host, {.kube_api_server = {.args = {"--event-ttl=3h"}}}, "audit-1");
+  install_settings(host, {.kube_api_server = {.args = {"--event-ttl=3h"}}}, "first");
   REQUIRE(host.steps.apply_settings());
   std::string cause;
   SECTION("a component doesn't start") {
-    install_settings(host, {.kube_api_server = {.args = {"--event-ttl=4h"}}, .kube_scheduler = {.args = {"--unknown"}}}, "audit-2");
+    install_settings(host, {.kube_api_server = {.args = {"--event-ttl=4h"}}, .kube_scheduler = {.args = {"--unknown"}}}, "second");
     cause = "kube-scheduler isn't ready";
   }
   SECTION("kubeadm sets that flag") {
@@ -80,15 +80,16 @@ TEST_CASE("a member keeps the settings that it has if the new ones can't work", 
   REQUIRE_FALSE(refused);
   CHECK_THAT(refused.error().message, Contains(cause));
   CHECK(manifests_of(host) == before);
-  CHECK(observe(host)->in_server_files == Words{"audit-1-audit-policy.json"});
+  CHECK(observe(host)->in_server_files.size() == 1);
+  CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "first");
 }
 
 TEST_CASE("a host that has yet to join only gets the API server's files", "[member]") {
   World world;
   auto& host = world.add_host();
-  install_settings(host, {}, "authn-1");
+  install_settings(host, {}, "first");
   REQUIRE(host.steps.apply_settings());
-  CHECK(host.get("/etc/kubernetes/endstate/authn-1-authentication.json") == "of authn-1");
+  CHECK(host.get("/etc/kubernetes/endstate/" + observe(host)->in_server_files.at(0)) == "first");
   CHECK(manifests_of(host).empty());
   install_settings(host, {});
   REQUIRE(host.steps.end_settings());
@@ -100,11 +101,11 @@ TEST_CASE("a member keeps the API server's files until it is reset", "[member]")
   world.add_member();
   auto& host = world.add_member();
   host.pace = 0;
-  install_settings(host, {}, "audit-1");
+  install_settings(host, {}, "first");
   REQUIRE(host.steps.apply_settings());
   install_settings(host, {});
   REQUIRE(host.steps.end_settings());
-  CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "of audit-1");
+  CHECK(host.get(flag_of(host, api_server_file, "audit-policy-file")) == "first");
   host.pace = 100;
   REQUIRE(host.steps.leave());
   CHECK(observe(host)->in_server_files.empty());

@@ -93,6 +93,18 @@ TEST_CASE("an upgrade knows the sets that were taken back, and those with kubele
   CHECK(u.to("v1.35.1").kept.size() == 1);
 }
 
+TEST_CASE("an upgrade doesn't wait for settings that only the operator reads", "[kubectl][upgrade]") {
+  auto cluster = std::make_shared<v1alpha1::Cluster>();
+  auto& plane = cluster->spec.control_plane;
+  plane.type = v1alpha1::ControlPlaneType::machines;
+  plane.machine_set_ref = {"members"};
+  plane.authentication.emplace().config_ref.name = "sign-on";
+  cluster->status.resolved.emplace();
+  auto members = std::make_shared<v1alpha1::MachineSet>();
+  members->metadata.name = "members";
+  CHECK(kubectl::work_left({.cluster = cluster, .sets = {members}}).empty());
+}
+
 TEST_CASE("an upgrade isn't over while an add-on is behind, refused or has become unhealthy", "[kubectl][upgrade]") {
   using Is = kubectl::Progress::Verdict;
   const reconcile::WallTime start{std::chrono::hours(100)};
