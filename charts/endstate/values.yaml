@@ -24,8 +24,8 @@ port: 8080
 
 hostedControlPlanes:
   # Supports Clusters of type Hosted, whose control planes run as pods of this cluster. The operator then may write Secrets and workloads in
-  # all namespaces, which makes it as powerful as an administrator. Otherwise it may write only the Secrets of enrolments, and Jobs for
-  # probes (docs/security.md).
+  # all namespaces, which makes it as powerful as an administrator. Otherwise it may write only the Secrets of enrolments and of members'
+  # settings, and Jobs for probes (docs/security.md).
   enabled: false
   # Networks that the API servers of hosted clusters may connect to on any port, besides their etcd and kubelets, for example {cidr:
   # 0.0.0.0/0, except: [10.0.0.0/8]}. Webhooks and token issuers outside of the hosted cluster need this. The administrators of hosted

@@ -39,7 +39,8 @@ const std::optional<reconcile::ObjectMeta>* stored_secret(TopologyPass& p, const
   return is_known ? &found->second : nullptr;
 }
 
-void create_settings_secret(TopologyPass& p, const std::string& name, cluster::ServerSettingsRequest files) {
+void write_settings_secret(TopologyPass& p, const std::string& name, cluster::ServerSettingsRequest files, bool exists) {
+  namespace write = reconcile::write;
   const auto& of = p.cluster.metadata;
   for (const auto& failure : p.s.failures)
     if (failure.key.name == name && failure.error.code == reconcile::Code::forbidden)
@@ -52,12 +53,20 @@ void create_settings_secret(TopologyPass& p, const std::string& name, cluster::S
   std::vector<reconcile::Key> secrets;
   if (const auto& audit = p.written.control_plane.audit; audit && audit->webhook_secret_ref)
     secrets.push_back({of.name_space, audit->webhook_secret_ref->name});
-  p.plan.actions.push_back({.operation = reconcile::write::Create{.or_exists = true},
+  p.plan.actions.push_back({.operation = exists ? write::Operation(write::Patch{}) : write::Operation(write::Create{.or_exists = true}),
                             .kind = &reconcile::kind_of<reconcile::Secret>,
                             .name_space = of.name_space,
                             .name = name,
-                            .why = "these settings are new",
+                            .why = exists ? "it has no owner" : "these settings are new",
                             .secret_request = reconcile::SecretRequest{.what = std::move(files), .secrets = std::move(secrets)}});
+}
+
+// Returns whether it exists. A restore brings it back without its owner.
+bool keep_secret(TopologyPass& p, const std::string& name, cluster::ServerSettingsRequest files) {
+  const auto* found = stored_secret(p, name, true);
+  if (found == nullptr) return false;
+  if (!*found || (*found)->owner_references.empty()) write_settings_secret(p, name, std::move(files), found->has_value());
+  return found->has_value();
 }
 
 // No cache has Secrets, but the packages name all that there ever were.
@@ -97,14 +106,14 @@ std::optional<Slots> slots_with_settings(TopologyPass& p, const api::MachineSet&
   if (!read.files) return p.progress("the settings of the control plane are being read"), std::nullopt;
   const auto& name = p.cluster.metadata.name;
   auto package = cluster::member_settings_package(name.view(), components, *read.files);
-  const bool is_prepared = members.metadata.annotations.has(rolled_out_settings);
-  if (!is_prepared && package.spec.files.empty() && settings_among(present).empty()) return present;
-  if (!is_prepared) package = cluster::member_settings_package(name.view(), {}, {});
+  const auto empty = cluster::member_settings_package(name.view(), {}, {});
+  const auto has = settings_among(present);
+  const bool is_noted = members.metadata.annotations.has(rolled_out_settings);
+  if (!is_noted && has.empty() && package.spec.files.empty()) return present;
+  if (!is_noted && (has.empty() || empty.metadata.name == has)) package = empty;
   const auto secret = secret_in(package);
-  if (const auto* found = secret.empty() ? nullptr : stored_secret(p, secret, true); !secret.empty() && (found == nullptr || !*found)) {
-    if (found != nullptr) create_settings_secret(p, secret, std::move(*read.files));
+  if (!secret.empty() && !keep_secret(p, secret, std::move(*read.files)))
     return p.progress("the settings of the control plane are being stored"), std::nullopt;
-  }
   create_package(p, package);
   auto slots = present;
   auto place = std::ranges::find(slots, Text(own_settings_slot), &api::TemplateSlot::name);

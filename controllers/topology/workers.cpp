@@ -1,5 +1,6 @@
 // Keeps the MachineSets of a Cluster's pools as spec.workers says, and gives its other sets its kubernetesVersion and settings.
 #include <algorithm>
+#include <cstring>
 
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
@@ -168,8 +169,20 @@ void follow_version(TopologyPass& p, const api::MachineSet& set) {
   write_set(p, write::patch(kind_of<api::MachineSet>, set.metadata, std::move(changes), "its Cluster has another kubernetesVersion"));
 }
 
-// The settings are rolled out first, so that a flag which the next version doesn't know can be taken away in the same edit.
+bool takes_version_back(const TopologyPass& p, const api::MachineSet& set) {
+  const auto* kubelet = kubelet_in(p.s, set.spec.template_.spec.packages);
+  const auto& number = p.next.kubernetes_version;
+  return kubelet != nullptr && !number.empty() && ::strverscmp(("v" + kubelet->spec.version).c_str(), number.str().c_str()) > 0;
+}
+
+// The settings are rolled out first, so that a flag which the next version doesn't know can be taken away in the same edit. The way back
+// to a version doesn't wait for them, because they may be in one revision with an upgrade that has failed.
 void follow_cluster(TopologyPass& p, const api::MachineSet& members) {
+  if (takes_version_back(p, members)) {
+    const auto others = p.plan.actions.size();
+    follow_version(p, members);
+    if (p.plan.actions.size() > others) return;
+  }
   const auto slots = slots_with_settings(p, members);
   if (!slots) return;
   const auto& meta = members.metadata;

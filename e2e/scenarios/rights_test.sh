@@ -41,11 +41,12 @@ may $operator watch secrets -n endstate-system
 for verb in list watch update; do may_not $operator $verb secrets -n default; done
 may_not $operator list secrets -n kube-system
 # Hosted control planes are for who asks for them.
-secret_as_operator() { # NAME [TYPE]: dry, so that nothing is left
+secret_as_operator() { # NAME [TYPE [COMPONENT]]: dry, so that nothing is left
   kubectl_admin --as="$operator" --as-group=system:serviceaccounts --as-group=system:authenticated create --dry-run=server -f - <<YAML
 apiVersion: v1
 kind: Secret
-metadata: {name: $1, namespace: default, annotations: {kubernetes.io/service-account.name: default}}
+metadata: {name: $1, namespace: default, annotations: {kubernetes.io/service-account.name: default},
+  labels: {${3:+endstate.dev/component: $3}}}
 type: ${2:-Opaque}
 YAML
 }
@@ -57,6 +58,8 @@ for what in "${hosted_rights[@]}"; do
   may_not $operator $what -n default
 done
 check "the operator makes Secrets of enrolment" secret_as_operator endstate-host-uid-1
+check "and those with the settings of members" secret_as_operator hz-a-settings-audit-1 Opaque settings
+refuses "but only by their names" "operator-hosted.yaml" secret_as_operator hz-a-ca Opaque settings
 refuses "and no others, without the rights to run Hosted control planes" "operator-hosted.yaml" secret_as_operator hz-a-ca
 patch_as_operator() { # COMPONENT: a Secret that has this label, or none
   kubectl_admin create secret generic "of-${1:-a-user}" --from-literal value=old

@@ -89,7 +89,7 @@ spec:
       (request.namespace == 'kube-system' && variables.secret.metadata.name.startsWith('bootstrap-token-') && variables.component == 'enrolment') ||
       (!variables.secret.metadata.name.startsWith('bootstrap-token-') && authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed())
     message: >-
-      the operator may write Secrets of enrolments only: it has no rights to run Hosted control planes (manifests/rbac/operator-hosted.yaml)
+      the operator may write Secrets of members' settings and of enrolments only: it has no rights to run Hosted control planes (manifests/rbac/operator-hosted.yaml)
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -541,8 +541,14 @@ TEST_CASE("members get their Cluster's own settings as a package, and a wrong ed
   CHECK(w.problem().empty());
   const auto from = files().back()["secretRef"];
   CHECK(w.object<reconcile::Secret>(from["name"])["data"].contains(from["key"]));
-
+  const auto with_webhook = w.machine_spec("members");
+  w.patch<reconcile::Secret>(from["name"], yaml("{metadata: {ownerReferences: null}}"));
   revisions("updateRevision: c");
+  w.patch<api::MachineSet>("members", yaml("{metadata: {annotations: {endstate.dev/rolled-out-settings: null}}}"));
+  w.settle(70s);
+  CHECK(w.machine_spec("members") == with_webhook);
+  CHECK(w.object<reconcile::Secret>(from["name"])["metadata"]["ownerReferences"].size() == 1);
+
   w.edit("controlPlane: {audit: null}");
   CHECK(w.machine_spec("members") == plain);
   CHECK(secrets() == 2);  // a rollback would need it
@@ -579,6 +585,13 @@ TEST_CASE("the catalog's runtime on a member follows the number, after the setti
   w.settle(30s);
   CHECK(w.problem().empty());
   CHECK(w.slot("members", "containerd") == "containerd-2.2.0" + suffix);
+  w.patch<api::MachineSet>("members", yaml("{status: {updateRevision: c}}"), "status");
+  next = catalog_version("v1.36.1")[1];
+  next["metadata"]["annotations"]["endstate.dev/machine-packages"] = "containerd-2.1.0" + suffix;
+  w.create<api::ClusterPackageVersion>(next);
+  w.edit("controlPlane: {audit: {policyRef: {name: missing}}}");
+  w.edit("kubernetesVersion: v1.36.1");  // the way back waits for no settings
+  CHECK(w.slot("members", "containerd") == "containerd-2.1.0" + suffix);
 }
 
 TEST_CASE("another rollout of a set opens no way to an older minor version", "[topology]") {

@@ -1,6 +1,7 @@
 #include "src/kubectl/steering/verbs.hpp"
 
 #include <algorithm>
+#include <format>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -8,6 +9,7 @@
 #include "controllers/model/consent.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/topology/member_settings.hpp"
 #include "reconcile/json/patch.hpp"
 
 namespace endstate::kubectl {
@@ -252,6 +254,10 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
                                ": take the edit back there, in spec.workers, class or kubernetesVersion. `kubectl endstate diff " +
                                name_of_set(set) + " --to-revision " + std::to_string(to.number) +
                                "` shows what differs, and `rollout abort` takes back a rollout that is under way"};
+  if (const auto has = topology::settings_among(set.spec.template_.spec.packages); !has.empty() && !to.template_.contains(has))
+    return {What::refused, std::format("revision {} has other settings than Cluster {} gives its members: take the edit back there, in "
+                                       "spec.controlPlane, and any other one in the set's template",
+                                       to.number, set.spec.cluster_name.view())};
   const auto restored = template_to_restore(set, to);
   if (!restored) return {What::refused, restored.error().message};
   reconcile::JsonPatch patch;

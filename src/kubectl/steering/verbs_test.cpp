@@ -183,6 +183,14 @@ TEST_CASE("undo of a pool's set says what to edit in its Cluster", "[verbs]") {
   CHECK_THAT(decision.message, Catch::Contains("the pool general of Cluster prod"));
 }
 
+TEST_CASE("undo of the members' settings says what to edit in their Cluster", "[verbs]") {
+  auto set = under_way();
+  set.spec.template_.spec.packages.push_back({.name = "control-plane-settings", .version_ref = {"control-plane-settings-a"}});
+  const auto decision = decide_on(RolloutVerb::undo, set);
+  CHECK(decision.what == What::refused);
+  CHECK_THAT(decision.message, Catch::Contains("in spec.controlPlane"));
+}
+
 TEST_CASE("undo to a rejected revision needs --force", "[verbs]") {
   auto set = complete();
   reject(set, "old");
