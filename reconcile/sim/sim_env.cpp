@@ -156,6 +156,20 @@ void SimEnv::finish(const std::shared_ptr<Exchange>& x, Result<void> result) {
   });
 }
 
+namespace {
+
+// A kind that a process has discovered ends with it.
+struct SentResource {
+  explicit SentResource(const Resource& of)
+      : group(of.group), version(of.version), plural(of.plural), kind(of.kind), resource{group, version, plural, kind, of.namespaced} {}
+  SentResource(const SentResource&) = delete;
+  SentResource& operator=(const SentResource&) = delete;
+  const std::string group, version, plural, kind;
+  const Resource resource;
+};
+
+}  // namespace
+
 void SimEnv::send(const std::shared_ptr<Exchange>& x) {
   const bool write = x->call.verb != Verb::get && x->call.verb != Verb::list;
   Error lost{write ? Code::maybe_done : Code::unavailable, "the connection broke"};
@@ -165,34 +179,37 @@ void SimEnv::send(const std::shared_ptr<Exchange>& x) {
     return finish(x, fail(Error{Code::throttled, "too many requests", 1s, "TooManyRequests"}));
   if (frozen_.contains(x->call.cluster)) no_reply(x, lost);
   // A call that was sent can't be cancelled: it arrives even if its sender is dead or has dropped the handle.
+  const auto sent = x->call.resource != nullptr ? std::make_shared<const SentResource>(*x->call.resource) : nullptr;
   const auto slow = slow_.find(x->call.cluster);
   const auto longer = write && slow != slow_.end() ? slow->second : 0ns;
-  world_.post(world_.now() + hop() + longer, [this, process = process_, weak = std::weak_ptr(x),
-                                              server = servers_.find(x->call.cluster)->second, call = x->call, lost, reply_lost]() mutable {
-    const auto cluster = call.cluster;
-    auto serve = [this, process, weak, server, call = std::move(call), lost = std::move(lost), reply_lost] {
-      auto reply = server->serve(call);
-      if (!process->is_alive()) return;
-      const auto held = weak.lock();
-      if (!held) return;
-      if (reply_lost || held->silent) return finish(held, fail(lost));
-      inside(world_.now() + hop(), [this, weak, date = world_.wall(), reply = std::move(reply)]() mutable {
-        const auto to = weak.lock();
-        if (!to || to->over) return;
-        if (to->call.cluster.empty()) dated(date, to->begun);
-        for (const auto& frame : reply.frames) {
-          if (to.use_count() == 1 || to->over) return;  // dropped by the frame before
-          to->frame(frame);
-        }
-        if (to.use_count() == 1 || std::exchange(to->over, true)) return;
-        to->end(std::move(reply.result));
-      });
-    };
-    if (process->is_alive())
-      at_server(cluster, std::move(serve));
-    else
-      serve();
-  });
+  world_.post(world_.now() + hop() + longer,
+              [this, process = process_, weak = std::weak_ptr(x), server = servers_.find(x->call.cluster)->second, call = x->call, lost,
+               reply_lost, sent]() mutable {
+                const auto cluster = call.cluster;
+                auto serve = [this, process, weak, server, call = std::move(call), lost = std::move(lost), reply_lost, sent]() mutable {
+                  if (sent && !process->is_alive()) call.resource = &sent->resource;
+                  auto reply = server->serve(call);
+                  if (!process->is_alive()) return;
+                  const auto held = weak.lock();
+                  if (!held) return;
+                  if (reply_lost || held->silent) return finish(held, fail(lost));
+                  inside(world_.now() + hop(), [this, weak, date = world_.wall(), reply = std::move(reply)]() mutable {
+                    const auto to = weak.lock();
+                    if (!to || to->over) return;
+                    if (to->call.cluster.empty()) dated(date, to->begun);
+                    for (const auto& frame : reply.frames) {
+                      if (to.use_count() == 1 || to->over) return;  // dropped by the frame before
+                      to->frame(frame);
+                    }
+                    if (to.use_count() == 1 || std::exchange(to->over, true)) return;
+                    to->end(std::move(reply.result));
+                  });
+                };
+                if (process->is_alive())
+                  at_server(cluster, std::move(serve));
+                else
+                  serve();
+              });
 }
 
 void SimEnv::send_watch(const std::shared_ptr<Exchange>& x) {
