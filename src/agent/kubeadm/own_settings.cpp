@@ -14,7 +14,8 @@ namespace {
 
 using nlohmann::json;
 
-bool runs_control_plane(const NodeFacts& facts) { return facts.is_member() && facts.has_joined(); }
+// Static pods also run without the kubelet's kubeconfig.
+bool runs_control_plane(const NodeFacts& facts) { return facts.is_member() && !facts.journal.is_joining; }
 
 std::string text_in(const Files& files, const std::string& name) { return files.contains(name) ? files.at(name) : ""; }
 std::string noted_args(const json& pod) {

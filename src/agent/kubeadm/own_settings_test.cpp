@@ -111,6 +111,20 @@ TEST_CASE("a member keeps the API server's files until it is reset", "[member]")
   CHECK(observe(host)->in_server_files.empty());
 }
 
+TEST_CASE("a member that has lost its kubelet.conf still gets its settings, and keeps their files", "[member]") {
+  World world;
+  auto& host = world.add_member();
+  host.pace = 0;
+  fs::remove(host.outside(at::kubelet_conf));
+  install_settings(host, {}, "first");
+  REQUIRE(host.steps.apply_settings());
+  const auto policy = flag_of(host, api_server_file, "audit-policy-file");
+  REQUIRE_FALSE(policy.empty());
+  install_settings(host, {});
+  REQUIRE(host.steps.end_settings());
+  CHECK(host.get(policy) == "first");
+}
+
 TEST_CASE("a static pod is judged by its own probes", "[member]") {
   const StaticPod pod(R"({"spec": {"containers": [{"ports": [{"name": "probe-port", "containerPort": 2381}],
     "livenessProbe": {"httpGet": {"host": "::1", "path": "/livez", "port": "probe-port", "scheme": "HTTP"}},
