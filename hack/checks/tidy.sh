@@ -13,7 +13,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
 build=build/release
-clean=d7838cb7
+clean=2a021e54
 cache=$(tidy_cache)
 mkdir -p "$cache"
 
