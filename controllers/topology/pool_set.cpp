@@ -11,10 +11,15 @@ namespace {
 using v1alpha1::TemplateSlot;
 
 void put_slot(std::vector<TemplateSlot>& slots, const TemplateSlot& slot) {
-  if (const auto same = std::ranges::find(slots, slot.name, &TemplateSlot::name); same != slots.end())
+  const auto same = std::ranges::find(slots, slot.name, &TemplateSlot::name);
+  if (slot.name == "endstate-agent" && (same == slots.end() || *same != slot)) {  // the other packages may need the new one
+    if (same != slots.end()) slots.erase(same);
+    slots.insert(slots.begin(), slot);
+  } else if (same != slots.end()) {
     *same = slot;
-  else
+  } else {
     slots.insert(std::ranges::find(slots, reconcile::Text("kubelet"), &TemplateSlot::name), slot);
+  }
 }
 
 }  // namespace

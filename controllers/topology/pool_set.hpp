@@ -17,6 +17,7 @@ bool is_made_for_pool(const v1alpha1::MachineSet& set);
 // Returns the set of a pool that has none yet, without packages.
 v1alpha1::MachineSet new_set_of(const v1alpha1::Cluster& cluster, const v1alpha1::WorkerPool& pool);
 // Returns `present` as the pool wants it. `slots` are those of the version. Slots keep their order, and new ones go before the kubelet.
+// Only a new version of the agent goes first.
 v1alpha1::MachineSetSpec set_spec_of(const v1alpha1::WorkerPool& pool, std::vector<v1alpha1::TemplateSlot> slots,
                                      v1alpha1::MachineSetSpec present);
 // Returns the first field in which the machines would change, or "".

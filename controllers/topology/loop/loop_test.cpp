@@ -387,6 +387,17 @@ TEST_CASE("a pool's set follows its edits, and is deleted only when it is empty"
   CHECK(w.set("prod-general")["spec"]["replicas"] == 3);
 }
 
+TEST_CASE("a pool's new agent comes before the packages that may need it", "[topology]") {
+  World w;
+  w.store("v1.36.1");
+  w.apply("controlPlane: {type: External}, workers: [{name: general, packages: [{name: kubeadm, versionRef: {name: a}}]}]");
+  w.settle();
+  w.edit("workers: [{name: general, packages: [{name: kubeadm, versionRef: {name: b}}, {name: endstate-agent, versionRef: {name: new}}]}]");
+  const auto slots = w.machine_spec("prod-general")["packages"];
+  REQUIRE(slots.size() == 2);
+  CHECK(slots[0]["name"] == "endstate-agent");
+}
+
 TEST_CASE("a paused Cluster's sets aren't written", "[topology]") {
   World w;
   w.run_usual();
