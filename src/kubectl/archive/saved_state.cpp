@@ -28,6 +28,13 @@ std::string cluster_of_object(const Json& object) {
     name = reconcile::text_at(dig(object, "metadata.labels"), v1alpha1::label::cluster_name);
   return dig_text(object, "metadata.namespace") + "/" + name;
 }
+// The operator makes these again for the members of a new meta cluster.
+std::string cluster_of_written_secret(const Json& secret) {
+  const auto& labels = dig(secret, "metadata.labels");
+  const auto component = reconcile::text_at(labels, v1alpha1::label::component);
+  if (component != "settings" && !dig_text(secret, "metadata.name").ends_with("-encryption")) return {};
+  return dig_text(secret, "metadata.namespace") + "/" + reconcile::text_at(labels, v1alpha1::label::cluster_name);
+}
 // The ids of its orders follow from its uid, so they would be carried out again.
 bool is_open_repair(const std::string& text) {
   reconcile::Pool pool;
@@ -108,6 +115,10 @@ SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.mani
     const auto object = parse_head(text);
     const auto kind = dig_text(object, "kind");
     if (kind == "Cluster" && is_the_meta_cluster(object)) own_clusters.insert(cluster_of_object(object));
+    if (kind == "Cluster" && is_of_bootstrap(object))
+      for (const char* field : {"components", "authentication", "audit", "encryption"})
+        if (const auto& value = dig(dig(object, "spec.controlPlane"), field); !value.is_null()) own_settings_[field] = value;
+    if (kind == "Secret" && manifest_.contains("meta") && own_clusters.contains(cluster_of_written_secret(object))) continue;
     const bool is_spare = kind == "Host" && is_of_bootstrap(object) && dig(object, "spec.consumerRef").is_null();
     const bool is_own = is_spare || own_clusters.contains(cluster_of_object(object)) ||
                         gone.contains(dig_text(object, "spec.consumerRef.uid")) ||

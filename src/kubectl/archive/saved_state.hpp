@@ -38,12 +38,14 @@ class SavedState {
   const std::vector<StateReference>& deleted() const { return deleted_; }  // endstate's objects whose deletion had begun
   // What belongs to the old meta cluster itself, and Repairs that were running.
   const std::vector<std::string>& left_out() const { return left_out_; }
+  // The fields of spec.controlPlane in which the old meta cluster had settings of its own.
+  const Json& own_settings() const { return own_settings_; }
 
   // Returns the object as it is created, with the status that it gets afterwards.
   Json restored(Json object, const NewUids& uids) const;
 
  private:
-  Json manifest_;
+  Json manifest_, own_settings_ = Json::object();
   std::map<std::string, std::vector<Entry>, std::less<>> by_kind_;
   std::set<std::string> machines_;
   std::vector<StateReference> deleted_;

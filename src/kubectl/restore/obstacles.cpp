@@ -36,13 +36,21 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
     if (dig_text(cluster, "spec.controlPlane.type") == "Hosted" && !operator_argument(*deployment, "--hosted-control-planes"))
       return fail(Code::invalid, "the backup has Hosted Clusters: install the chart with hostedControlPlanes.enabled=true");
   // These would have other keys and identities than the hosts know. What `bootstrap` has made for this cluster itself may stay.
-  for (const char* kind : {"Cluster", "MachineSet", "Machine", "Host", "MachinePackageVersion"}) {
+  for (const char* kind : {"Cluster", "MachineSet", "Machine", "Host"}) {
     auto there = list_json(client, *state_resource(kind), "");
     if (!there) return fail(there.error());
     std::erase_if(*there, is_of_bootstrap);
     if (!there->empty())
       return fail(Code::invalid, "this meta cluster isn't empty: it has the " + reference_to(there->front()).str() +
                                      ". Use a new one, and keep GitOps tools away from it until the restore is over");
+  }
+  // An upgrade of this cluster has added versions, and so have its settings.
+  const auto versions = list_json(client, *state_resource("MachinePackageVersion"), "");
+  if (!versions) return fail(versions.error());
+  for (const auto& saved : state.all("MachinePackageVersion")) {
+    const auto there = std::ranges::find(*versions, dig(saved, "metadata.name"), [](const Json& one) { return dig(one, "metadata.name"); });
+    if (there != versions->end() && !is_of_bootstrap(saved) && dig(*there, "spec") != dig(saved, "spec"))
+      return fail(Code::invalid, "this meta cluster has another " + reference_to(saved).str() + " than the backup. Use a new one");
   }
   const auto targets = list_json(client, *state_resource("BackupTarget"), "");
   if (!targets) return fail(targets.error());

@@ -64,6 +64,7 @@ class MetaRestore {
     await_clusters();
     for (const auto& cluster : state_->all("Cluster"))
       if (!unusable_.contains(reference_to(cluster))) finish(cluster);
+    give_settings();
     list_rest();
     for (const auto& line : left_) s_.out << "left to you: " << plain(line) << "\n";
     if (code_ != exit_code::good) return s_.fail("not all is restored: remove the causes", code_);
@@ -253,6 +254,24 @@ class MetaRestore {
     left_.insert(left_.end(), left->begin(), left->end());
     if (code_ == exit_code::good && std::ranges::any_of(*left, [](const auto& line) { return line.starts_with(late_hosts); }))
       code_ = exit_code::pending;
+  }
+
+  // They come last, because they restart the API servers. What this cluster has already stays.
+  void give_settings() {
+    if (state_->own_settings().empty() || !recorded("settings").empty()) return;
+    const auto& resource = *state_resource("Cluster");
+    const std::string name(v1alpha1::meta_cluster_name);
+    auto meta = get_json(s_.client, resource, system_, name);
+    auto settings = state_->own_settings();
+    if (meta && !meta->is_null()) {
+      for (const auto& field : dig(*meta, "spec.controlPlane").items()) settings.erase(field.key());
+      meta = patch_json(s_.client, resource, system_, name, {{"spec", {{"controlPlane", settings}}}});
+    }
+    if (meta && !meta->is_null() && record("settings", "done"))
+      s_.out << "this meta cluster is getting the settings of the old one"
+             << (settings.contains("encryption") ? "; its encryption needs what `kubectl endstate addon rights` prints" : "") << std::endl;
+    else
+      left_.push_back("give this meta cluster the settings of the old one: " + settings.dump());
   }
 
   void list_rest() {
