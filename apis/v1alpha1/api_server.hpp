@@ -80,7 +80,7 @@ struct EncryptionStatus {
 consteval auto describe(const EncryptionStatus*) {
   using S = EncryptionStatus;
   return object(
-      "EncryptionStatus describes the observed state of a Hosted control plane's encryption at rest.",
+      "EncryptionStatus describes the observed state of a control plane's encryption at rest.",
       field<&S::key>("key", "key is the name of the newest key. endstate refuses a Secret that doesn't hold it.", text(63)),
       field<&S::resources>("resources", "resources lists what is encrypted when it is written.", encrypted_resources_rules),
       field<&S::stage>(

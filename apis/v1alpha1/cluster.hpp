@@ -190,7 +190,7 @@ consteval auto describe(const EtcdMember*) {
   using S = EtcdMember;
   return object(
       "EtcdMember describes the last known state of an etcd member.",
-      field<&S::name>("name", "name is the name of the member's pod.", slot_name),
+      field<&S::name>("name", "name is the name of the member's pod, or of its Machine.", slot_name),
       field<&S::version>("version", "version is the etcd version that the member runs.", text(63)),
       field<&S::leader>("leader", "leader says whether the member was the leader of the etcd cluster."),
       field<&S::database_bytes>("databaseBytes", "databaseBytes is the size of the member's database file in bytes.", counter),
@@ -217,7 +217,7 @@ struct EtcdStatus {
 consteval auto describe(const EtcdStatus*) {
   using S = EtcdStatus;
   return object(
-      "EtcdStatus describes the observed state of a Hosted control plane's etcd cluster.",
+      "EtcdStatus describes the observed state of a control plane's etcd cluster.",
       field<&S::snapshots>("snapshots", "snapshots lists the snapshots of etcd that are kept.", list(10, "name")),
       field<&S::members>("members", "members lists the etcd members with the sizes and alarms that they last reported.", list(5, "name")),
       field<&S::members_time>("membersTime", "membersTime is the time at which the members last reported their sizes and alarms."),
@@ -348,7 +348,7 @@ consteval auto describe(const ControlPlaneStatus*) {
           list(32, "name")),
       field<&S::rotations>("rotations", "rotations lists the CAs and signing keys of a Hosted control plane that are being replaced.",
                            list(4, "name")),
-      field<&S::etcd>("etcd", "etcd describes the observed state of a Hosted control plane's etcd cluster.", whole()),
+      field<&S::etcd>("etcd", "etcd describes the observed state of a control plane's etcd cluster.", whole()),
       field<&S::repairs>("repairs", "repairs lists the components of a Hosted control plane whose unhealthy pods were replaced recently.",
                          list(3, "component")),
       field<&S::tunnel>(
@@ -563,8 +563,8 @@ consteval auto describe(const ClusterStatus*) {
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
           "Deleting, BackupProven and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, "
-          "EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has "
-          "Subscribed.",
+          "Undersized, AddonsReady and AddonsAvailable. It shares EtcdSpaceLow, SafeguardsOff and Encrypted with one on machines. A "
+          "Cluster with a channelRef also has Subscribed.",
           condition_list));
 }
 

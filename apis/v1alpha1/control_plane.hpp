@@ -322,12 +322,12 @@ consteval auto describe(const ControlPlane*) {
                  "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest "
                  "backup. A finding holds the upgrade. It has no effect for type External. Defaults to true."),
              field<&S::encryption>("encryption",
-                                   "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
-                                   "When it is left out, a new cluster encrypts Secrets, and an existing one what it did before."))
+                                   "encryption describes the encryption at rest; {} encrypts Secrets. It isn't allowed for type External. "
+                                   "When it is left out, a new Hosted cluster encrypts Secrets, and an existing one what it did before."))
       .check(
-          "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.encryption) && "
-          "(self.type == 'Machines' || (!has(self.authentication) && !has(self.audit))))",
-          "certificateSeconds and encryption are for type Hosted only, and External has no authentication and audit: leave them out")
+          "self.type == 'Hosted' || (!has(self.certificateSeconds) && "
+          "(self.type == 'Machines' || (!has(self.encryption) && !has(self.authentication) && !has(self.audit))))",
+          "certificateSeconds is for type Hosted only, and External has no encryption, authentication and audit: leave them out")
       .check("self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))",
              "exposure and tunnel are for type Hosted only: leave them out for External")
       .check("!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))",

@@ -102,7 +102,8 @@ bool needs_resolving(const Cluster& cluster) {
   const auto& written = written_spec(cluster);
   const auto& turn = cluster.status.channel;
   const auto& plane = written.control_plane;
-  if (plane.type == ControlPlaneType::machines && (plane.components || plane.authentication || plane.audit)) return true;
+  const bool encrypts = plane.encryption || cluster.status.control_plane.encryption;
+  if (plane.type == ControlPlaneType::machines && (plane.components || plane.authentication || plane.audit || encrypts)) return true;
   return cluster.status.resolved || is_short(written) || !written.kubernetes_version.empty() || written.class_ref ||
          written.expected_nodes || !written.workers.empty() || (turn && (turn->cluster_class || turn->kubernetes_version)) ||
          cluster.metadata.annotations.has(annotation::resolved);

@@ -110,9 +110,9 @@ reconcile::ObjectMeta system_metadata(std::string_view name) {
   return out;
 }
 
-cluster::ChildObject job_with(reconcile::ObjectMeta metadata, const Object& pod) {
+cluster::ChildObject job_with(reconcile::ObjectMeta metadata, const Object& pod, std::chrono::seconds limit) {
   const Object spec{{"backoffLimit", 0},
-                    {"activeDeadlineSeconds", longest_job.count()},
+                    {"activeDeadlineSeconds", limit.count()},
                     {"ttlSecondsAfterFinished", 86'400},
                     {"template", {{"metadata", {{"labels", cluster::object_of(metadata.labels)}}}, {"spec", pod}}}};
   return cluster::child(reconcile::kind_of<reconcile::Job>, std::move(metadata), spec);

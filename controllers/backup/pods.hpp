@@ -31,7 +31,7 @@ Object pod_of_steps(const Object& first, const Object& last, const Object& keys)
 Object system_pod(const JobOptions& options, const Object& first, const Object& last);  // for endstate-system; its steps fetch the keys
 reconcile::ObjectMeta system_metadata(std::string_view name);
 // It is tried once, and Kubernetes deletes it a day after its end if the operator doesn't.
-cluster::ChildObject job_with(reconcile::ObjectMeta metadata, const Object& pod);
+cluster::ChildObject job_with(reconcile::ObjectMeta metadata, const Object& pod, std::chrono::seconds limit = longest_job);
 
 std::string etcdutl_image(const JobOptions& options, const v1alpha1::Components& components);
 

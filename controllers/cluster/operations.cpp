@@ -13,7 +13,7 @@ std::vector<api::ClusterOperation> under_way(const std::vector<api::ClusterOpera
   for (const auto& op : before) {
     const bool late = op.deadline != WallTime{} && op.deadline <= now;
     const bool moving = op.component.empty() ? !unsettled.empty() : unsettled.contains(op.component.view());
-    const bool unseen = op.type == api::operation::control_plane_repair;  // its end can't be observed
+    const bool unseen = op.type == api::operation::control_plane_repair && op.component.empty();  // its end can't be observed
     if (!late && (moving || unseen || now - op.start_time < lock_shortest)) out.push_back(op);
   }
   return out;

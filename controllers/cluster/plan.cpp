@@ -141,14 +141,15 @@ class ClusterStatusWriter {
       set(api::condition::control_plane_ready, line(hosted_->control_plane));
       set(api::condition::certificates_ready, line(hosted_->certificates));
       if (hosted_->backed_up) set(api::condition::etcd_backed_up, line(*hosted_->backed_up));
-      if (hosted_->space_low) set(api::condition::etcd_space_low, line(*hosted_->space_low));
-      if (hosted_->encrypted) set(api::condition::encrypted, line(*hosted_->encrypted));
-      if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
+      warn(hosted_->space_low, hosted_->encrypted, hosted_->safeguards_off);
       undersized();
     } else if (members_) {
       status_.control_plane = members_->status;
       status_.history = members_->history;
       hold_ = members_->problem;
+      const auto& upkeep = members_->upkeep;
+      if (upkeep.problem) hold_ = upkeep.problem;
+      warn(upkeep.space_low, upkeep.encrypted, upkeep.safeguards_off);
     }
     if (addons_) {
       status_.control_plane.addons = addons_->addons;
@@ -179,6 +180,7 @@ class ClusterStatusWriter {
   std::set<std::string, std::less<>> unsettled() const {
     auto out = hosted_ ? hosted_->unsettled : std::set<std::string, std::less<>>();
     if (addons::is_rolling_out(*s_.cluster)) out.emplace(addons::settings_component);
+    if (members_ && members_->upkeep.holds_members) out.emplace(suffix(ControlPlanePart::etcd));
     return out;
   }
 
@@ -215,13 +217,20 @@ class ClusterStatusWriter {
     if (!addons_ || (was_done && !is_class_rolling_out(c))) return false;
     const auto* applied = reconcile::find_condition(c.status.conditions, api::condition::addons_ready);
     const bool applying = applied && applied->reason == api::reason::applying_addons;
-    return (hosted_ && hosted_->differs) || !unsettled().empty() || !addons::settings_in_force(c) || applying;
+    return (hosted_ ? hosted_->differs : members_ && members_->upkeep.differs) || !unsettled().empty() || !addons::settings_in_force(c) ||
+           applying;
   }
 
   void machines() {
     const auto& m = *status_.machines;
     const auto text = std::to_string(m.ready_replicas) + " of " + std::to_string(m.replicas) + " machines are Ready";
     set(api::condition::machines_ready, m.ready_replicas == m.replicas ? yes(api::reason::ready, text) : no(api::reason::not_ready, text));
+  }
+
+  void warn(const std::optional<HostedLine>& space_low, const std::optional<HostedLine>& encrypted, const std::string& safeguards_off) {
+    if (space_low) set(api::condition::etcd_space_low, line(*space_low));
+    if (encrypted) set(api::condition::encrypted, line(*encrypted));
+    if (!safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, safeguards_off));
   }
 
   void undersized() {
@@ -358,7 +367,7 @@ class ClusterStatusWriter {
   const addons::SettingsPlan* addons_;  // null: it is deleted
   const bool wants_permit_;
   const std::optional<HostedLine> admins_;
-  std::optional<HostedProblem> hold_;  // of the members' upgrade
+  std::optional<HostedProblem> hold_;  // of a control plane on machines
   api::ClusterStatus status_;
 };
 
@@ -567,7 +576,9 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
   if (!deletion.done) {
-    const auto members = is_external(*s.cluster) ? std::optional(plan_members(s)) : std::nullopt;
+    auto members = is_external(*s.cluster) ? std::optional(plan_members(s)) : std::nullopt;
+    if (members && s.cluster->spec.control_plane.machine_set_ref && !meta.deleting())
+      members->upkeep = plan_member_upkeep(s, members->status, out.plan);
     auto status = ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked, members ? &*members : nullptr,
                                       settings ? &*settings : nullptr, out.plan.permit.has_value())
                       .run();

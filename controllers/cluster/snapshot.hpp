@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "controllers/cluster/hosted/children/found.hpp"
+#include "controllers/cluster/members/facts.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/run/loop.hpp"
 
@@ -39,6 +40,7 @@ struct ClusterSnapshot {
   std::string renewal_failure{};                       // of the token in that Secret
   PlanRehearsal rehearse{};
   std::vector<api::PackageSlot> channel_addons{};  // the versions that may begin now
+  MemberFacts members{};
 };
 
 }  // namespace endstate::cluster

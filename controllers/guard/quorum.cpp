@@ -54,8 +54,11 @@ std::vector<const Voter*> other_voters(const Account& account, const Voter& subj
   return out;
 }
 
-std::string quorum_problem(const Account& account, const Voter& subject, std::string_view operation) {
+std::string quorum_problem(const Account& account, const Voter& subject, const reconcile::PermitRequest& request) {
   namespace op = v1alpha1::operation;
+  const auto operation = request.operation.view();
+  if (account.in_flight(bit(v1alpha1::BudgetOperation::control_plane_repair), {}, true, request) > 0)
+    return "etcd is being compacted or defragmented, and only one member may be changed at a time";
   const auto others = other_voters(account, subject);
   const auto named = [](const Voter* v) { return "member " + v->machine->metadata.name.str(); };
   for (const auto* v : others)
@@ -82,20 +85,34 @@ std::string quorum_problem(const Account& account, const Voter& subject, std::st
   return {};
 }
 
+// If etcd is full, no member's change can end.
+std::string problem_of_defragmentation(const Account& account, const reconcile::PermitRequest& request) {
+  std::string out;
+  if (request.forced) return out;
+  account.fleet().each([&](const Voter& v) {
+    if (is_member(*v.machine, account.fleet().member_set()) && is_worked_on(account, v)) out = "a member is being changed";
+  });
+  return out;
+}
+
+std::string problem_for_quorum(const Account& account, const reconcile::PermitRequest& request) {
+  namespace op = v1alpha1::operation;
+  const auto& fleet = account.fleet();
+  if (request.operation == op::control_plane_repair) return problem_of_defragmentation(account, request);
+  const auto* subject = fleet.find(request.subject_uid);
+  if (subject == nullptr || !is_member(*subject->machine, fleet.member_set()) || !request.operation.view().starts_with("Machine"))
+    return {};
+  const bool is_assigned_again = request.operation == op::machine_create && subject->in_service;
+  if (is_assigned_again ||
+      (request.operation == op::machine_delete && is_given_back(*subject->machine, fleet.member_set(), fleet.is_cluster_deleted())))
+    return {};
+  return quorum_problem(account, *subject, request);
+}
+
 }  // namespace
 
 std::optional<reconcile::Refused> against_quorum(const Account& account, const reconcile::PermitRequest& request) {
-  namespace op = v1alpha1::operation;
-  const auto& fleet = account.fleet();
-  const auto* subject = fleet.member_set().empty() ? nullptr : fleet.find(request.subject_uid);
-  if (subject == nullptr || !is_member(*subject->machine, fleet.member_set()) || !request.operation.view().starts_with("Machine"))
-    return std::nullopt;
-  const auto& machine = *subject->machine;
-  const bool is_assigned_again = request.operation == op::machine_create && subject->in_service;
-  if (is_assigned_again ||
-      (request.operation == op::machine_delete && is_given_back(machine, fleet.member_set(), fleet.is_cluster_deleted())))
-    return std::nullopt;
-  auto problem = quorum_problem(account, *subject, request.operation.view());
+  auto problem = account.fleet().member_set().empty() ? "" : problem_for_quorum(account, request);
   if (problem.empty()) return std::nullopt;
   return reconcile::Refused{.kind = "Cluster",
                             .name = request.cluster.name,

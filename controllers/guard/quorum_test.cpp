@@ -59,6 +59,26 @@ TEST_CASE("one member is changed at a time, without a budget and with broken gla
   CHECK(w.one(second) == "granted");
 }
 
+TEST_CASE("no member is changed while another one is defragmented, unless etcd is full", "[guard]") {
+  Members w(3);
+  auto defragment = w.ask(w.at(0), op::control_plane_repair);
+  defragment.subject = w.object->metadata.key();
+  defragment.subject_uid = w.object->metadata.uid;
+  defragment.component = "etcd";
+  defragment.domain = {};
+  SECTION("the defragmentation is first") {
+    CHECK(w.one(defragment) == "granted");
+    CHECK(w.one(w.ask(w.at(1))) == at_risk);
+    CHECK(w.one(w.ask(w.machine())) == "granted");
+  }
+  SECTION("the member is") {
+    w.begin(w.at(1), w.ask(w.at(1)));
+    CHECK(w.one(defragment) == at_risk);
+    defragment.forced = true;
+    CHECK(w.one(defragment) == "granted");
+  }
+}
+
 TEST_CASE("beside a member that isn't healthy, only that one is worked on, and only if it is known to be broken", "[guard]") {
   Members w(3);
   auto may_be_repaired = true;

@@ -23,6 +23,9 @@ std::string what_calls_for_backup(const v1alpha1::Cluster& cluster) {
     for (const auto& fingerprint : certificate.fingerprints) add(fingerprint.view());
   for (const auto& rotation : plane.rotations) add(rotation.name.str().append(reconcile::name_of(rotation.stage)));
   if (plane.encryption) add(plane.encryption->key.view());
+  // The meta cluster's own backup must also have the packages with that key.
+  if (plane.encryption && cluster.spec.control_plane.machine_set_ref && plane.encryption->stage == v1alpha1::EncryptionStage::trust)
+    add("new");
   add(cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::machines ? plane.version.view() : plane.package_version.view());
   if (!cluster.status.history.empty()) add(reconcile::format_rfc3339(cluster.status.history.back().start_time));
   return out;

@@ -220,7 +220,7 @@ struct HostedFamilies {  // certificates have the same names as in the Cluster's
                    "When the newest snapshot of a Hosted control plane's etcd was begun; no series: there is none.",
                    {"namespace", "cluster"}};
   Family in_use{"etcd_in_use_bytes",
-                "How much the fullest member of a Hosted control plane's etcd had in use when it was asked last.",
+                "How much the fullest member of a control plane's etcd had in use when it was asked last.",
                 {"namespace", "cluster"}};
   Family quota{"etcd_quota_bytes", "The size at which that member takes no more writes.", {"namespace", "cluster"}};
 };

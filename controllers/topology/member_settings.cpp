@@ -19,8 +19,9 @@ using api::kubeadm::own_settings_slot;
 constexpr std::string_view settings_component = "settings";  // manifests/policies/operator.yaml lets the operator write such Secrets
 
 std::string secret_in(const api::MachinePackageVersion& package) {
-  const auto& files = package.spec.files;
-  return files.empty() || !files.back().secret_ref ? "" : files.back().secret_ref->name.str();
+  for (const auto& file : package.spec.files)
+    if (file.secret_ref && file.secret_ref->key == cluster::audit_webhook_file) return file.secret_ref->name.str();
+  return {};
 }
 
 // Returns null until there is an answer. One that is as it should be is asked for again seldom.
@@ -69,6 +70,27 @@ bool keep_secret(TopologyPass& p, const std::string& name, cluster::ServerSettin
   return found->has_value();
 }
 
+// Returns the file that the cluster loop has recorded in the status: "" for none, and nullopt while that isn't known.
+std::optional<std::string> encryption_file_for(TopologyPass& p, const Slots& present) {
+  using namespace std::chrono_literals;
+  const auto& status = p.cluster.status.control_plane.encryption;
+  const auto* package = stored_version(p.s.packages, settings_among(present));
+  if (!status && (package == nullptr || cluster::encryption_file_in(*package).empty())) return "";
+  const auto& state = p.s.encryption;
+  const bool is_called_off = !status && state && cluster::is_called_off(p.cluster, *state);
+  const bool is_recorded =
+      state && status && status->key == state->keys.front().name && status->stage == state->stage && status->start_time == state->since;
+  const auto age = is_recorded ? 3600s : 2s;
+  p.plan.queries.push_back({.id = std::string(cluster::encryption_suffix),
+                            .resource = &reconcile::resource_of<reconcile::Secret>,
+                            .name_space = p.cluster.metadata.name_space.str(),
+                            .name = p.cluster.metadata.name.str() + "-" + std::string(cluster::encryption_suffix),
+                            .max_age = age});
+  reconcile::look_again(p.plan.again, age);
+  if (is_called_off) return "";
+  return is_recorded ? std::optional(cluster::config_file(*state)) : std::nullopt;
+}
+
 // No cache has Secrets, but the packages name all that there ever were.
 void remove_former_secrets(TopologyPass& p, const std::string& wanted) {
   const auto prefix = p.cluster.metadata.name.str() + "-" + std::string(cluster::settings_prefix);
@@ -105,7 +127,9 @@ std::optional<Slots> slots_with_settings(TopologyPass& p, const api::MachineSet&
   if (read.problem) return p.problem(read.problem->reason, read.problem->kind, read.problem->name, read.problem->message), std::nullopt;
   if (!read.files) return p.progress("the settings of the control plane are being read"), std::nullopt;
   const auto& name = p.cluster.metadata.name;
-  auto package = cluster::member_settings_package(name.view(), components, *read.files);
+  const auto keys = encryption_file_for(p, present);
+  if (!keys) return p.progress("the keys of the control plane are being read"), std::nullopt;
+  auto package = cluster::member_settings_package(name.view(), components, *read.files, *keys);
   const auto empty = cluster::member_settings_package(name.view(), {}, {});
   const auto has = settings_among(present);
   const bool is_noted = members.metadata.annotations.has(rolled_out_settings);

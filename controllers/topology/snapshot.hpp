@@ -58,6 +58,7 @@ struct TopologySnapshot {
   std::vector<reconcile::Query> meta_queries{};                // that read it
   std::optional<cluster::SettingsSources> settings_sources{};  // nullopt in a preview, which leaves the members' settings as they are
   std::map<std::string, std::optional<reconcile::ObjectMeta>> stored_settings{};  // by name, if there is an answer; nullopt: it is missing
+  std::optional<cluster::EncryptionState> encryption{};                           // of members; nullopt: not read, or missing
   std::vector<reconcile::Outcome> failures{};
   bool fresh = true;
   bool restoring = false;  // the sets may be still to come

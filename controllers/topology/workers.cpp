@@ -175,6 +175,12 @@ bool takes_version_back(const TopologyPass& p, const api::MachineSet& set) {
   return kubelet != nullptr && !number.empty() && ::strverscmp(("v" + kubelet->spec.version).c_str(), number.str().c_str()) > 0;
 }
 
+bool awaits_key(const TopologyPass& p, const api::MachineSet& members) {
+  if (const auto& keys = p.cluster.status.control_plane.encryption) return keys->stage == api::EncryptionStage::trust;
+  const auto& wanted = p.written.control_plane.encryption;
+  return wanted && !encrypted_resources(*wanted).empty() && is_rolled_out(members);
+}
+
 // The settings are rolled out first, so that a flag which the next version doesn't know can be taken away in the same edit. The way back
 // to a version doesn't wait for them, because they may be in one revision with an upgrade that has failed.
 void follow_cluster(TopologyPass& p, const api::MachineSet& members) {
@@ -195,6 +201,7 @@ void follow_cluster(TopologyPass& p, const api::MachineSet& members) {
     changes.set({"spec", "template", "spec", "packages"}, *slots);
   } else if (const auto settings = settings_among(*slots); settings == meta.annotations.get(rolled_out_settings)) {
     if (!settings.empty()) follow_rollout(p, members);
+    if (awaits_key(p, members)) return p.progress("the members are getting a new key");
     return follow_version(p, members);
   } else if (is_rolled_out(members)) {
     changes.set({"metadata", "annotations", std::string(rolled_out_settings)}, Text(settings));

@@ -11,6 +11,8 @@ source e2e/kubeadm/two_commands.sh
 source e2e/kubeadm/theirs.sh
 # shellcheck source=e2e/cluster/bucket.sh
 source e2e/cluster/bucket.sh
+# shellcheck source=e2e/kubeadm/encryption.sh
+source e2e/kubeadm/encryption.sh
 members=(h3 h4 h5) spare=h7 # h2 is the meta cluster, whose pods take the backups
 servers=(h2 "${members[@]}" "$worker" "$spare")
 balancer=$net.1:16443
@@ -94,7 +96,6 @@ story_backups() {
 
 story_channel() {
   local slots
-  story_backups
   slots=$(kubectl_admin get machineset prod-workers -o json | jq -c '.spec.template.spec.packages[-2:]')
   release "id: \"found\", packages: $slots"
   merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}}}'
@@ -130,6 +131,7 @@ spec: {address: $(host_address "$spare")}"
   kubectl_admin delete machines.endstate.dev "$machine" --wait=false
   timed "it takes the place of a destroyed member" patiently 900 voters_are h4,h5,h7
   check "with their static pod" patiently 180 kubectl_prod -n kube-system wait pod "vip-$spare" --for condition=Ready
+  check "and their keys" in_host "$spare" pgrep -f -- '^kube-apiserver .*--encryption-provider-config=/etc/kubernetes/endstate/'
   check "the set is Ready" kubectl_admin wait machineset prod-control-plane --for condition=Ready --timeout 280s
 }
 
@@ -169,6 +171,7 @@ story_all_lost() {
   timed "run again, it ends" plugin "${restore[@]}" --backup "$backup" "${onto[@]}"
   check "and hasn't taken the data back a second time" kubectl_prod get configmap meanwhile
   check "etcd has that one member" voters_are h4
+  check "which can read the Secrets" reads_early_secret kubectl_prod
   check "and a higher revision" test "$(prod_revision)" -gt "$revision"
   check "the worker is Ready" kubectl_prod wait "node/$worker" --for condition=Ready --timeout 120s
   check "and has kept its pods" answers '' comm -13 <(processes "$worker" | sort) <(grep pause "$RUN_DIR/processes" | sort)
@@ -181,4 +184,4 @@ story_all_lost() {
   pkill -P "$informer" || true
 }
 
-play set_up_both adoption token channel member_lost writes all_lost
+play set_up_both adoption token backups encryption channel member_lost writes full all_lost meta_key

@@ -35,7 +35,9 @@ spec:
     expression: >-
       variables.hosted ? ['ca', 'etcd', 'proxy', 'sa', 'encryption'].exists(key, variables.name == variables.cluster + '-' + key) :
       variables.ofKubeadm &&
-      (variables.name.startsWith(variables.cluster + '-keys-') || variables.name == variables.plane.?kubeconfigSecret.?name.orValue(''))
+      (variables.name.startsWith(variables.cluster + '-keys-') ||
+      (variables.name == variables.cluster + '-encryption' && dyn(params).?status.?controlPlane.?encryption.hasValue()) ||
+      variables.name == variables.plane.?kubeconfigSecret.?name.orValue(''))
   - name: isVolume
     expression: >-
       variables.hosted &&

@@ -86,6 +86,7 @@ spec:
       variables.secret.metadata.name.startsWith('endstate-enrol-') || variables.secret.metadata.name.startsWith('endstate-host-') ||
       (request.operation == 'UPDATE' && oldObject.metadata.?labels[?'endstate.dev/component'].orValue('') == 'access') ||
       (variables.component == 'settings' && variables.secret.metadata.name.contains('-settings-') && variables.secret.?type.orValue('') == 'Opaque') ||
+      (variables.component == 'pki' && variables.secret.metadata.name.endsWith('-encryption') && variables.secret.?type.orValue('') == 'Opaque') ||
       (request.namespace == 'kube-system' && variables.secret.metadata.name.startsWith('bootstrap-token-') && variables.component == 'enrolment') ||
       (!variables.secret.metadata.name.startsWith('bootstrap-token-') && authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed())
     message: >-

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/fence.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "controllers/backup/etcd_job.hpp"
 #include "controllers/cluster/blind.hpp"
 #include "controllers/cluster/plan.hpp"
 #include "controllers/common/indexes.hpp"
@@ -81,6 +82,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                 .network = options.network,
                 .backups = !options.jobs.image.empty(),
                 .rehearsal = rehearsal::observer(options.jobs),
+                .etcd_job = options.jobs.image.empty() ? cluster::MakeEtcdJob() : std::bind_front(backup::member_etcd_job, options.jobs),
                 .restoring = options.restoring}),
       addons_(std::make_shared<addons::Kinds>(), options.helm_runs),
       kubernetes_service_(options.resolve),

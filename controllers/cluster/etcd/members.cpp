@@ -70,7 +70,7 @@ ObservedMember look(const Site& site, const HostedFacts& facts, std::int64_t i) 
 
 class MembersPlanner {
  public:
-  explicit MembersPlanner(const MembersInput& in) : in_(in), steps_(in) {
+  explicit MembersPlanner(const MembersInput& in) : in_(in), steps_(access_to(in.site), in.facts, in.image) {
     if (in.before) {
       out_.members = in.before->members;
       out_.members_time = in.before->members_time;
@@ -97,7 +97,7 @@ class MembersPlanner {
     else if (subject && subject->empty && !is_joining(*subject))
       data_lost(*subject);
     else if (!majority || !drop_lost_volume())
-      plan_space(in_, queryable(), out_);
+      plan_hosted_space(in_, queryable(), out_);
     return std::move(out_);
   }
 
@@ -279,7 +279,7 @@ class MembersPlanner {
     }
     out_.has_joined = !learner && is_joining(m);
     if (out_.has_joined) return;
-    if (!learner) return plan_space(in_, queryable(), out_);  // a regular member with an unknown problem, which isn't replaced
+    if (!learner) return plan_hosted_space(in_, queryable(), out_);  // a regular member with an unknown problem, which isn't replaced
     if (const auto* volume = member_volume(in_.site, in_.facts, m.i); volume && is_stuck(m, *volume, begun)) return begin_again(m, *volume);
     if (begun)
       return start("promote", name, {{"promote", ctl({"member", "promote", entry->id})}}, {then}, "it has data: it becomes a voter", true);

@@ -822,13 +822,13 @@ TEST_CASE("after an encryption etcd is compacted at a newer revision, and each m
   e.settle();
   e.done.clear();
   e.wipe_since = e.now;
-  CHECK_FALSE(is_wiped(e.site, e.facts, e.wipe_since));
+  CHECK_FALSE(is_wiped(access_to(e.site), e.facts, e.wipe_since));
   e.tick();
   e.settle(60);
   CHECK(e.done == std::vector<std::string>{"status all", "compact-0 all", "defragment-1 hz-a-etcd-1", "defragment-2 hz-a-etcd-2",
                                            "defragment-0 hz-a-etcd-0"});
-  CHECK(is_wiped(e.site, e.facts, e.wipe_since));
-  CHECK_FALSE(is_wiped(e.site, e.facts, e.now));
+  CHECK(is_wiped(access_to(e.site), e.facts, e.wipe_since));
+  CHECK_FALSE(is_wiped(access_to(e.site), e.facts, e.now));
 }
 
 TEST_CASE("the alarm CORRUPT is reported and never disarmed", "[hosted][etcd]") {
@@ -906,7 +906,7 @@ TEST_CASE("sizes, alarms and ids are read from the output of etcdctl", "[hosted]
     const auto endpoint = "\"Endpoint\":\"" + std::to_string(i);
     text.replace(text.find(endpoint), endpoint.size(), "\"Endpoint\":\"" + e.site.client_url(i));
   }
-  const auto found = read_status(e.site, text);
+  const auto found = read_status(access_to(e.site), text);
   REQUIRE(found);
   CHECK(found->ids == std::vector<std::string>{"61f97220ab052a12", "599e8a8e09d81441", "2f36e8e1c83af4f2"});
   CHECK(found->revision == 12);
@@ -930,7 +930,7 @@ TEST_CASE("members are read from the output of etcdctl, and unexpected output is
                           R"({"header":{},"members":[{"ID":"5","peerURLs":[]}]})", "Error: context deadline exceeded"})
     CHECK_FALSE(read_members(bad));
   Site site;
-  for (const auto* bad : {"", "[]", "[1]", "{}"}) CHECK_FALSE(read_status(site, bad));
+  for (const auto* bad : {"", "[]", "[1]", "{}"}) CHECK_FALSE(read_status(access_to(site), bad));
 }
 
 TEST_CASE("the replacement of a member that doesn't catch up begins again on a new volume", "[hosted][etcd]") {

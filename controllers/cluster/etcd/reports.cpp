@@ -88,15 +88,15 @@ void read_alarm(std::string_view text, EtcdReport& out) {
 
 }  // namespace
 
-std::optional<EtcdReport> read_status(const Site& site, std::string_view log) {
+std::optional<EtcdReport> read_status(const EtcdAccess& etcd, std::string_view log) {
   const auto found = last_json(log, "[");
   if (!found.is_array()) return std::nullopt;
   EtcdReport out;
-  for (std::int64_t i = 0; i < site.members; ++i) {
+  for (const auto& member : etcd.members) {
     for (const auto& e : found) {
-      if (!e.is_object() || text_at(e, "Endpoint") != site.client_url(i) || !e.contains("Status") || !e["Status"].is_object()) continue;
+      if (!e.is_object() || text_at(e, "Endpoint") != member.url || !e.contains("Status") || !e["Status"].is_object()) continue;
       const auto& s = e["Status"];
-      api::EtcdMember m{.name = site.member(i), .version = text_at(s, "version"), .leader = {}};
+      api::EtcdMember m{.name = member.name, .version = text_at(s, "version"), .leader = {}};
       m.database_bytes = number(s, "dbSize");
       m.database_bytes_in_use = number(s, "dbSizeInUse");
       m.quota_bytes = number(s, "dbSizeQuota");

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "controllers/cluster/hosted/children/site.hpp"
+#include "controllers/cluster/etcd/access.hpp"
 
 namespace endstate::cluster {
 
@@ -22,10 +22,10 @@ const MemberEntry* entry_of(const Site& site, const std::vector<MemberEntry>& me
 
 // `etcdctl endpoint status --write-out=json`.
 struct EtcdReport {
-  std::vector<v1alpha1::EtcdMember> members;  // in the order of their numbers; quota_bytes is 0 for etcd 3.5, which doesn't report it
+  std::vector<v1alpha1::EtcdMember> members;  // in the order of EtcdAccess; quota_bytes is 0 for etcd 3.5, which doesn't report it
   std::vector<std::string> ids;               // of the members, hexadecimal, as etcdctl expects them
   std::int64_t revision = 0;                  // the newest revision of any member
 };
-std::optional<EtcdReport> read_status(const Site& site, std::string_view log);
+std::optional<EtcdReport> read_status(const EtcdAccess& etcd, std::string_view log);
 
 }  // namespace endstate::cluster

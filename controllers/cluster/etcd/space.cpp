@@ -43,25 +43,25 @@ std::string in_use(const EtcdMember& m) {
          std::to_string(percent(m)) + "%)";
 }
 constexpr std::string_view make_room =
-    "Delete unneeded objects, or upgrade to a package whose etcd has a larger --quota-backend-bytes, if its volume has the space";
+    "Delete unneeded objects, or give etcd a larger --quota-backend-bytes in controlPlane.components, if its disk has the space";
 
-// Returns whether a controller manager or a scheduler has ended since then. Both end if they can't renew their Leases.
-bool lost_lease_since(const HostedFacts& facts, WallTime since) {
-  const auto ended = [&](const reconcile::ContainerStatus& c) {
-    const auto after = [&](const auto& t) { return t && t->finished_at > since; };
-    return after(c.state.terminated) || after(c.last_state.terminated);
-  };
-  return std::any_of(facts.pods.begin(), facts.pods.end(), [&](const auto& pod) {
+// Returns when a controller manager or a scheduler has ended last. Both end if they can't renew their Leases.
+WallTime last_lost_lease(const HostedFacts& facts) {
+  WallTime out{};
+  for (const auto& pod : facts.pods) {
     const auto component = pod->metadata.labels.get(api::label::component);
-    return (component == suffix(ControlPlanePart::controller_manager) || component == suffix(ControlPlanePart::scheduler)) &&
-           std::any_of(pod->status.container_statuses.begin(), pod->status.container_statuses.end(), ended);
-  });
+    if (component != suffix(ControlPlanePart::controller_manager) && component != suffix(ControlPlanePart::scheduler)) continue;
+    for (const auto& c : pod->status.container_statuses)
+      for (const auto* end : {&c.state.terminated, &c.last_state.terminated})
+        if (*end) out = std::max(out, (*end)->finished_at);
+  }
+  return out;
 }
 
-const Job* newest_compaction(const Site& site, const HostedFacts& facts) {
+const Job* newest_compaction(const EtcdSteps& steps) {
   const Job* newest = nullptr;
   for (const auto step : compaction_steps) {
-    const auto* j = find_job(facts, site.child("etcd-" + std::string(step)));
+    const auto* j = steps.job(step);
     if (j && (!newest || EtcdSteps::created(*newest) <= EtcdSteps::created(*j))) newest = j;
   }
   return newest;
@@ -69,14 +69,13 @@ const Job* newest_compaction(const Site& site, const HostedFacts& facts) {
 bool is_complete_after(const Job* job, WallTime time) {
   return job && EtcdSteps::created(*job) > time && state_of(*job) == JobState::complete;
 }
-bool is_defragmented_after(const Site& site, const HostedFacts& facts, std::int64_t member, const Job& compaction) {
-  return is_complete_after(find_job(facts, site.child("etcd-" + defragment_step(member))), EtcdSteps::created(compaction));
+bool is_defragmented_after(const EtcdSteps& steps, const EtcdEndpoint& member, const Job& compaction) {
+  return is_complete_after(steps.job(defragment_step(member)), EtcdSteps::created(compaction));
 }
 
 class SpacePlanner {
  public:
-  SpacePlanner(const MembersInput& in, const std::vector<std::int64_t>& running, MembersPlan& out)
-      : in_(in), running_(running), out_(out), steps_(in) {}
+  SpacePlanner(const SpaceInput& in, MembersPlan& out) : in_(in), out_(out), steps_(in.etcd, in.facts, in.image) {}
 
   void run() {
     act();
@@ -85,14 +84,18 @@ class SpacePlanner {
 
  private:
   static WallTime created(const Job& j) { return EtcdSteps::created(j); }
-  std::vector<std::string> ctl(std::vector<std::string> words) const { return etcdctl(in_.site, running_, std::move(words)); }
+  std::vector<std::string> ctl(std::vector<std::string> words) const {
+    std::string urls;
+    for (const auto i : in_.running) urls.append(urls.empty() ? "" : ",").append(in_.etcd.members[static_cast<std::size_t>(i)].url);
+    return etcdctl_at(urls, std::move(words));
+  }
   std::vector<JobStep> status() const { return {{"status", ctl({"endpoint", "status", "--write-out=json"})}}; }
-  bool all_run() const { return running_.size() == static_cast<std::size_t>(in_.site.members); }
+  bool all_run() const { return in_.running.size() == in_.etcd.members.size(); }
   // Returns whether all members run but aren't ready. A survey may show the reason.
   bool is_strange() const { return !in_.settled && all_run(); }
 
   void act() {
-    if (in_.image.empty() || running_.empty() || steps_.any_runs()) return;
+    if (in_.image.empty() || in_.running.empty() || steps_.any_runs()) return;
     const auto due = when_due();
     if (due <= in_.now && (!in_.busy || is_urgent())) return survey("how large its members are");
     if (due > in_.now) out_.again = std::chrono::ceil<std::chrono::seconds>(due - in_.now);
@@ -104,7 +107,7 @@ class SpacePlanner {
     else if (!in_.busy && in_.wipe_since != WallTime{})
       wipe();
     else if (!in_.busy && in_.now - out_.members_time < sizes_max_age)
-      defragment([this](std::int64_t i, const EtcdMember& m) { return is_worth_it(i, m); }, "much of its database is empty");
+      defragment([this](const EtcdEndpoint& at, const EtcdMember& m) { return is_worth_it(at, m); }, "much of its database is empty");
   }
 
   // ---- what is known ----
@@ -117,10 +120,10 @@ class SpacePlanner {
     const auto* m = fullest(out_.members);
     return with_alarm(out_.members, no_space) || (m && percent(*m) >= 60);
   }
-  bool is_urgent() const { return is_filling() || is_strange() || lost_lease_since(in_.facts, last_asked()); }
+  bool is_urgent() const { return is_filling() || is_strange() || in_.suspected > last_asked(); }
   WallTime when_due() const {
-    if (lost_lease_since(in_.facts, last_asked())) return last_asked() + survey_hint;
-    const auto at_rest = std::min(in_.site.snapshots.interval, survey_at_rest);
+    if (in_.suspected > last_asked()) return last_asked() + survey_hint;
+    const auto at_rest = std::min(in_.interval, survey_at_rest);
     return last_asked() + (is_filling() || is_strange() ? std::min(at_rest, survey_filling) : at_rest);
   }
   void survey(std::string why) {
@@ -135,14 +138,14 @@ class SpacePlanner {
     };
     look(steps_.job("status"));
     look(steps_.job("disarm"));
-    for (std::int64_t i = 0; i < in_.site.members; ++i) look(steps_.job(defragment_step(i)));
+    for (const auto& member : in_.etcd.members) look(steps_.job(defragment_step(member)));
     return newest;
   }
   std::optional<EtcdReport> report() {
     const auto* newest = newest_report();
     if (!newest) return std::nullopt;
     const auto* log = log_of(in_.facts, *newest, "status", out_.queries);
-    return log ? read_status(in_.site, *log) : std::nullopt;
+    return log ? read_status(in_.etcd, *log) : std::nullopt;
   }
   bool take(const Job& newest) {
     auto found = report();
@@ -156,8 +159,8 @@ class SpacePlanner {
 
   // ---- defragmentation ----
 
-  bool is_worth_it(std::int64_t i, const EtcdMember& m) const {
-    const auto* done = steps_.job(defragment_step(i));
+  bool is_worth_it(const EtcdEndpoint& at, const EtcdMember& m) const {
+    const auto* done = steps_.job(defragment_step(at));
     const auto* asked = steps_.job("status");
     if (done && ((asked && created(*done) >= created(*asked)) || in_.now - created(*done) < defragment_again)) return false;
     if (!in_.patient && m.database_bytes_in_use > former_limit) return false;
@@ -170,12 +173,12 @@ class SpacePlanner {
   // Defragments the first member for which `wanted` returns true, the leader last. Returns false if there is none.
   template <class Wanted>
   bool defragment(const Wanted& wanted, const char* why) {
-    std::optional<std::int64_t> best;
-    for (std::int64_t i = 0; i < in_.site.members; ++i) {
-      const auto e = std::find_if(out_.members.begin(), out_.members.end(), [&](const auto& m) { return m.name == in_.site.member(i); });
-      if (e == out_.members.end() || !wanted(i, *e)) continue;
+    const EtcdEndpoint* best = nullptr;
+    for (const auto& at : in_.etcd.members) {
+      const auto e = std::find_if(out_.members.begin(), out_.members.end(), [&](const auto& m) { return m.name == at.name; });
+      if (e == out_.members.end() || !wanted(at, *e)) continue;
       const bool leads = e->leader.value_or(false);
-      if (!best || !leads) best = i;
+      if (!best || !leads) best = &at;
       if (!leads) break;
     }
     if (!best) return false;
@@ -184,17 +187,16 @@ class SpacePlanner {
   }
   // A member doesn't respond while it is defragmented, so a leader would block all of etcd. The first step therefore makes another member
   // the leader; that is a no-op if it already is.
-  void start_defragmentation(std::int64_t i, const EtcdReport& known, const char* why) {
+  void start_defragmentation(const EtcdEndpoint& at, const EtcdReport& known, const char* why) {
     std::vector<JobStep> first;
     std::string heir;
     for (std::size_t j = 0; j < known.members.size(); ++j)
-      if (const auto& m = known.members[j]; m.name != in_.site.member(i) && (heir.empty() || m.leader.value_or(false))) heir = known.ids[j];
-    if (in_.site.members > 1 && heir.empty()) return;
+      if (const auto& m = known.members[j]; m.name != at.name && (heir.empty() || m.leader.value_or(false))) heir = known.ids[j];
+    if (in_.etcd.members.size() > 1 && heir.empty()) return;
     if (!heir.empty()) first.push_back({"move-leader", ctl({"move-leader", heir})});
-    first.push_back(
-        {"defragment", etcdctl(in_.site, {i}, {"--command-timeout=" + std::to_string(defragment_limit.count()) + "s", "defrag"})});
-    steps_.start({.step = defragment_step(i),
-                  .subject = in_.site.member(i),
+    first.push_back({"defragment", etcdctl_at(at.url, {"--command-timeout=" + std::to_string(defragment_limit.count()) + "s", "defrag"})});
+    steps_.start({.step = defragment_step(at),
+                  .subject = at.name,
                   .first = std::move(first),
                   .then = status(),
                   .why = why,
@@ -205,9 +207,9 @@ class SpacePlanner {
   // The revision of the compaction must come from a survey that is newer than the last write, and than a compaction that has failed.
   void wipe() {
     constexpr auto why = "its objects are encrypted now";
-    const auto* compaction = newest_compaction(in_.site, in_.facts);
+    const auto* compaction = newest_compaction(steps_);
     if (is_complete_after(compaction, in_.wipe_since)) {
-      defragment([&](std::int64_t i, const EtcdMember&) { return !is_defragmented_after(in_.site, in_.facts, i, *compaction); }, why);
+      defragment([&](const EtcdEndpoint& at, const EtcdMember&) { return !is_defragmented_after(steps_, at, *compaction); }, why);
     } else if (out_.members_time > std::max(in_.wipe_since, compaction ? created(*compaction) : WallTime{})) {
       compact(compaction, why);
     } else {
@@ -228,7 +230,7 @@ class SpacePlanner {
   }
 
   void heal() {
-    const auto* compaction = newest_compaction(in_.site, in_.facts);
+    const auto* compaction = newest_compaction(steps_);
     if (!compaction || in_.now - created(*compaction) >= heal_again) return compact(compaction, "etcd is full");
     // Each member compacts on its own, a little later than it reports, so the sizes must be queried again.
     if (out_.members_time < ended_at(*compaction)) {
@@ -236,8 +238,8 @@ class SpacePlanner {
       if (!asked || created(*asked) < ended_at(*compaction)) survey("how large its members are after the compaction");
       return;
     }
-    const auto gives = [&](std::int64_t i, const EtcdMember& m) {
-      const auto* done = steps_.job(defragment_step(i));
+    const auto gives = [&](const EtcdEndpoint& at, const EtcdMember& m) {
+      const auto* done = steps_.job(defragment_step(at));
       return (!done || created(*done) < created(*compaction)) && m.database_bytes - m.database_bytes_in_use >= m.quota_bytes / 50;
     };
     if (defragment(gives, "etcd is full") || !has_room()) return;
@@ -254,7 +256,7 @@ class SpacePlanner {
   void compact(const Job* last, const std::string& why) {
     const auto known = report();
     if (!known || known->revision <= 0) return;
-    const bool second = last && last->metadata.name == in_.site.child("etcd-" + std::string(compaction_steps[0]));
+    const bool second = last && last == steps_.job(compaction_steps[0]);
     steps_.start({.step = std::string(compaction_steps[second ? 1 : 0]),
                   .subject = "all",
                   .first = {},
@@ -267,7 +269,9 @@ class SpacePlanner {
 
   void describe() {
     if (const auto* m = with_alarm(out_.members, corrupt)) {
-      out_.problem = HostedProblem{api::reason::etcd_corrupt, "Pod", in_.site.name_space + "/" + m->name.str(),
+      out_.problem = HostedProblem{api::reason::etcd_corrupt,
+                                   {},
+                                   m->name.str(),
                                    "etcd has found that the data of " + m->name.str() +
                                        " differs from that of the other members (alarm CORRUPT), and doesn't respond until a user decides"};
       return;
@@ -278,30 +282,46 @@ class SpacePlanner {
     const auto figures = worst ? in_use(*worst) : m->name.str() + " has reached its quota";
     out_.full = "etcd takes no more writes (alarm NOSPACE): " + figures;
     if (is_compacted() && worst && worst->database_bytes_in_use >= worst->quota_bytes / 20 * 19)
-      out_.problem = HostedProblem{api::reason::etcd_full, "StatefulSet", in_.site.name_space + "/" + in_.site.child("etcd"),
-                                   out_.full + ", and no history is left to compact. " + std::string(make_room)};
+      out_.problem = HostedProblem{
+          api::reason::etcd_full, {}, worst->name.str(), out_.full + ", and no history is left to compact. " + std::string(make_room)};
     else
       out_.full += ". Its history is compacted, its members are defragmented, and then it takes writes again";
   }
 
-  const MembersInput& in_;
-  const std::vector<std::int64_t>& running_;
+  const SpaceInput& in_;
   MembersPlan& out_;
   EtcdSteps steps_;
 };
 
 }  // namespace
 
-void plan_space(const MembersInput& input, const std::vector<std::int64_t>& running, MembersPlan& out) {
-  SpacePlanner(input, running, out).run();
+void plan_space(const SpaceInput& input, MembersPlan& out) { SpacePlanner(input, out).run(); }
+
+void plan_hosted_space(const MembersInput& in, std::vector<std::int64_t> running, MembersPlan& out) {
+  plan_space({.etcd = access_to(in.site),
+              .facts = in.facts,
+              .image = in.image,
+              .running = std::move(running),
+              .busy = in.busy,
+              .settled = in.settled,
+              .patient = in.patient,
+              .quota = in.quota,
+              .interval = in.site.snapshots.interval,
+              .now = in.now,
+              .wipe_since = in.wipe_since,
+              .suspected = last_lost_lease(in.facts)},
+             out);
+  if (!out.problem || !out.problem->kind.empty()) return;
+  const bool is_full = out.problem->reason == api::reason::etcd_full;
+  out.problem->kind = is_full ? "StatefulSet" : "Pod";
+  out.problem->name = in.site.name_space + "/" + (is_full ? in.site.child("etcd") : out.problem->name);
 }
 
-bool is_wiped(const Site& site, const HostedFacts& facts, WallTime since) {
-  const auto* compaction = newest_compaction(site, facts);
-  if (!is_complete_after(compaction, since)) return false;
-  for (std::int64_t i = 0; i < site.members; ++i)
-    if (!is_defragmented_after(site, facts, i, *compaction)) return false;
-  return true;
+bool is_wiped(const EtcdAccess& etcd, const HostedFacts& facts, WallTime since) {
+  const EtcdSteps steps(etcd, facts);
+  const auto* compaction = newest_compaction(steps);
+  return is_complete_after(compaction, since) && !etcd.members.empty() &&
+         std::ranges::all_of(etcd.members, [&](const auto& member) { return is_defragmented_after(steps, member, *compaction); });
 }
 
 std::optional<HostedLine> space_line(const std::vector<EtcdMember>& members) {
@@ -318,7 +338,7 @@ std::optional<HostedLine> space_line(const std::vector<EtcdMember>& members) {
 
 std::int64_t quota_of(const Site& site, const api::Component& etcd) {
   const auto out = quota_in(etcd.args, etcd_quota(site));
-  return out > 0 ? out : std::int64_t{2} << 30;  // etcd's default
+  return out > 0 ? out : usual_etcd_quota;
 }
 
 }  // namespace endstate::cluster

@@ -6,14 +6,15 @@
 #include <string_view>
 #include <vector>
 
+#include "controllers/cluster/etcd/access.hpp"
 #include "controllers/cluster/etcd/input.hpp"
-#include "controllers/cluster/hosted/children/child_jobs.hpp"
 
 namespace endstate::cluster {
 
 inline constexpr std::string_view replacement_steps[] = {"list", "replace", "add", "promote"};
 inline constexpr std::string_view compaction_steps[] = {"compact-0", "compact-1"};  // used in turn, so that the last Job is kept
-std::string defragment_step(std::int64_t member);
+inline constexpr std::string_view defragment_steps = "defragment-";                 // followed by the id of a member
+inline std::string defragment_step(const EtcdEndpoint& member) { return std::string(defragment_steps) + member.id; }
 
 struct EtcdStep {
   std::string step, subject;
@@ -25,21 +26,20 @@ struct EtcdStep {
 
 class EtcdSteps {
  public:
-  explicit EtcdSteps(const MembersInput& in) : in_(in) {}
+  EtcdSteps(EtcdAccess etcd, const HostedFacts& facts, std::string image = {})
+      : etcd_(std::move(etcd)), facts_(facts), image_(std::move(image)) {}
 
   const reconcile::Job* job(std::string_view step) const;
   static WallTime created(const reconcile::Job& job) { return job.metadata.creation_timestamp.value_or(WallTime{}); }
-  bool any_runs() const;  // a Job that is being deleted counts as running
+  bool any_runs() const;          // a Job that is being deleted counts as running
+  bool is_defragmenting() const;  // no member may be restarted meanwhile
   // Starts a step. If its previous Job still exists, that one is deleted first, and a later pass starts the step.
   void start(EtcdStep step, MembersPlan& out) const;
 
  private:
-  std::string name(std::string_view step) const { return in_.site.child("etcd-" + std::string(step)); }
-  bool runs(std::string_view step) const;
-  const MembersInput& in_;
+  EtcdAccess etcd_;
+  const HostedFacts& facts_;
+  std::string image_;
 };
-
-// Returns whether a member of etcd is being defragmented. Its pod must not be replaced meanwhile.
-bool is_defragmenting(const Site& site, const HostedFacts& facts);
 
 }  // namespace endstate::cluster

@@ -73,9 +73,6 @@ ChildObject released_workload(const HostedPass& pass, ControlPlanePart part, con
 bool has_released_settings(const HostedPass& pass, ControlPlanePart part);
 v1alpha1::Components with_released_args(const HostedPass& pass, v1alpha1::Components package);
 
-// server/, for the first half: the condition Encrypted.
-std::optional<HostedLine> encryption_line(const HostedInput& input);
-
 // restoring.cpp, in place of both halves: adds the writes that stop and start the parts. Only stopping needs a permit.
 void follow_restore(const HostedInput& input, HostedPlan& out);
 

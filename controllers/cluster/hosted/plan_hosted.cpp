@@ -29,6 +29,7 @@
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/gates.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
+#include "controllers/cluster/hosted/server/encryption_steps.hpp"
 #include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {

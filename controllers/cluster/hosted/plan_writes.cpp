@@ -216,7 +216,8 @@ class HostedWriter {
           const auto operation = needed_operation(pass_, part, *there, target, wanted);
           const bool waits = operation != api::operation::control_plane_rollback;
           if (waits && !before_settled) break;
-          if (waits && part == ControlPlanePart::etcd && is_defragmenting(site_, in_.facts)) break;  // the end of its Job triggers a pass
+          if (waits && part == ControlPlanePart::etcd && EtcdSteps(access_to(site_), in_.facts).is_defragmenting())
+            break;  // the end of its Job triggers a pass
           if (!waits || part != ControlPlanePart::etcd || !waits_for_members(*there, wanted)) {
             change(part, wanted, *there, target, operation);
             if (!back) break;

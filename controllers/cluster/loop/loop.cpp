@@ -138,7 +138,10 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
   }
   if (addons::follows_channel(*s.cluster) && is_fresh<api::ReleaseChannel>(view))
     s.channel_addons = channel::wanted_addons(*s.cluster, channel::channel_of(view, *s.cluster).get());
-  if (s.cluster->spec.control_plane.machine_set_ref) read_members(view, s);
+  if (s.cluster->spec.control_plane.machine_set_ref) {
+    read_members(view, s);
+    read_member_upkeep(given, options_.etcd_job, s);
+  }
   if (options_.backups) read_backups(view, s);
   if (options_.rehearsal) s.rehearse = options_.rehearsal(given, *s.cluster);
   if (options_.restoring) {  // no key is retired, no upgrade of members begins and no Cluster is deleted without knowing all machines

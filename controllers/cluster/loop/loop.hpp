@@ -1,7 +1,7 @@
 // The loop of Clusters: collects the input of their plan (plan.hpp).
 #pragma once
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
-#include "controllers/cluster/snapshot.hpp"
+#include "controllers/cluster/loop/members.hpp"
 #include "reconcile/run/loop.hpp"
 
 namespace endstate::cluster {
@@ -13,6 +13,7 @@ struct ClusterLoopOptions {
   HostedNetwork network;
   bool backups = false;  // whether the loops of BackupTargets and ClusterRestores run
   ObserveRehearsal rehearsal{};
+  MakeEtcdJob etcd_job{};  // for control planes on machines; null without `backups`
   bool restoring = false;  // Machines and Hosts may still be missing (OperatorOptions::restoring)
 };
 

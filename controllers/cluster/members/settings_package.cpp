@@ -43,14 +43,16 @@ std::string patch_of_member(ControlPlanePart part, const nlohmann::json& args, b
 }  // namespace
 
 v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster, const v1alpha1::ClusterComponents& components,
-                                                        const ServerSettingsRequest& files) {
+                                                        const ServerSettingsRequest& files, const std::string& encryption_file) {
   namespace node = v1alpha1::kubeadm;
   v1alpha1::MachinePackageVersion out;
   auto& spec = out.spec;
   const auto id = settings_id(files);
-  const auto server = files_of_settings(id, std::format("{}/{}-", node::server_files, id));
+  auto server = files_of_settings(id, std::format("{}/{}-", node::server_files, id));
+  if (!encryption_file.empty())
+    server.flags.push_back(std::format("--encryption-provider-config={}/{}", node::server_files, encryption_file));
   for (const auto part : all_parts) {
-    const bool has_files = part == ControlPlanePart::api_server && !id.empty();
+    const bool has_files = part == ControlPlanePart::api_server && !server.flags.empty();
     std::vector<reconcile::Text> args;
     if (has_files) args.assign(server.flags.begin(), server.flags.end());
     auto all = nlohmann::json::array();
@@ -67,6 +69,11 @@ v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster
     else
       file.content = name == authentication_file ? files.authentication : files.audit_policy;
   }
+  if (!encryption_file.empty()) {
+    auto& file = spec.files.emplace_back();
+    file.path = std::format("{}/{}", node::given_server_files, encryption_file);
+    file.secret_ref = {std::format("{}-{}", cluster, encryption_suffix), encryption_file};
+  }
   spec.package_name = node::own_settings_slot;
   spec.version = "1";
   spec.disruption = v1alpha1::Disruption::restart_service;
@@ -81,6 +88,19 @@ v1alpha1::MachinePackageVersion member_settings_package(std::string_view cluster
   spec.hooks = {step("settings", v1alpha1::HookPoint::pre_start), step("end-settings", v1alpha1::HookPoint::post_uninstall)};
   out.metadata.name = std::format("{}-{}", node::own_settings_slot, reconcile::hash_of(reconcile::encode(spec)));
   return out;
+}
+
+std::string_view encryption_file_in(const v1alpha1::MachinePackageVersion& package) {
+  for (const auto& file : package.spec.files)
+    if (file.secret_ref && file.secret_ref->key.view().starts_with(encryption_suffix)) return file.secret_ref->key.view();
+  return {};
+}
+
+bool is_unused(const EncryptionState& state) { return state.stage == v1alpha1::EncryptionStage::trust && state.writer.empty(); }
+
+bool is_called_off(const v1alpha1::Cluster& cluster, const EncryptionState& state) {
+  const auto& wanted = cluster.spec.control_plane.encryption;
+  return is_unused(state) && (!wanted || v1alpha1::encrypted_resources(*wanted).empty());
 }
 
 std::string fault_for_members(const v1alpha1::ClusterComponents& components, const ServerSettingsRequest& files) {

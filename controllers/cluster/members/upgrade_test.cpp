@@ -45,7 +45,7 @@ struct MembersInUpgrade {
   void install(std::size_t i, const char* version) { members[i]->status.packages[0].actual.emplace().name = version; }
   std::string pass() {
     auto status = cluster->status;
-    const auto [plane, history, problem] = plan_members(s);
+    const auto [plane, history, problem, upkeep] = plan_members(s);
     status.control_plane = plane;
     status.history = history;
     cluster->status = status;

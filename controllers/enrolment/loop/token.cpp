@@ -10,8 +10,10 @@
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/enrolment/token_request.hpp"
+#include "controllers/pki/encryption.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/tls/credentials.hpp"
 
@@ -106,7 +108,7 @@ Result<SecretObject> copied_object(const TokenRequest& request, const std::vecto
   return object;
 }
 
-// A Secret that could change would reach hosts without a canary.
+// A Secret that could change would reach hosts without a canary. That of a cluster's encryption has a new key for each content.
 Result<SecretObject> files_object(const TokenRequest& request, const std::vector<std::string>& secrets) {
   namespace files = v1alpha1::secret_files;
   std::map<std::string, json> by_name;
@@ -120,7 +122,8 @@ Result<SecretObject> files_object(const TokenRequest& request, const std::vector
     const auto refuse = [&](const std::string& why) { return fail(Code::invalid, "Secret " + ref.name.str() + " " + why); };
     if (from.value("/metadata/labels"_json_pointer, json::object()).value(std::string(files::label), "") != "true")
       return refuse("isn't copied to hosts without the label " + std::string(files::label) + "=true");
-    if (!from.value("immutable", false)) return refuse("isn't copied to hosts without 'immutable: true'");
+    const bool is_of_encryption = reconcile::value_at(from, "/metadata/annotations").contains(cluster::encryption_note);
+    if (!from.value("immutable", false) && !is_of_encryption) return refuse("isn't copied to hosts without 'immutable: true'");
     const auto data = from.value("data", json::object());
     if (!data.contains(ref.key.str())) return refuse("has no key " + ref.key.str());
     object.data.set(key, data.at(ref.key.str()).get<std::string>());

@@ -95,6 +95,9 @@ TEST_CASE("only the named keys of an immutable Secret with the label are copied 
   CHECK(copy.data.size() == 1);
   CHECK_THAT(generate(request, {secret("no", "true")}, {}).error().message, Catch::Contains("without the label"));
   CHECK_THAT(generate(request, {secret("true", "false")}, {}).error().message, Catch::Contains("immutable"));
+  auto of_encryption = secret("true", "false");
+  CHECK(generate(request, {of_encryption.insert(of_encryption.find(R"("labels")"), R"("annotations":{"endstate.dev/encryption":"{}"},)")},
+                 {}));
   CHECK_THAT(generate(TokenRequest{.make = TokenSecret::files, .keys = {"s_c"}}, {secret("true", "true")}, {}).error().message,
              Catch::Contains("no key c"));
 }

@@ -83,10 +83,12 @@ void read_machines(const View& view, TopologySnapshot& s) {
 void read_member_settings(const reconcile::Memory& memory, TopologySnapshot& s) {
   s.settings_sources = cluster::read_settings_sources(memory, true);
   for (const auto& [id, fact] : memory.facts) {
-    if (!id.starts_with(stored_settings_query)) continue;
+    if (!id.starts_with(stored_settings_query) && id != cluster::encryption_suffix) continue;
     reconcile::Pool pool;
     const auto secret = fact.body ? reconcile::decode<reconcile::Secret>(*fact.body, pool) : reconcile::fail(fact.body.error());
-    if (secret || secret.error().code == reconcile::Code::not_found)
+    if (id == cluster::encryption_suffix)
+      s.encryption = secret ? cluster::read_encryption(*secret) : std::nullopt;
+    else if (secret || secret.error().code == reconcile::Code::not_found)
       s.stored_settings[id.substr(stored_settings_query.size())] = secret ? std::optional(secret->metadata) : std::nullopt;
   }
 }

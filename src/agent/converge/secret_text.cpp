@@ -4,6 +4,7 @@
 
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "src/common/encryption_config.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -22,6 +23,14 @@ std::vector<std::string_view> pieces_between(std::string_view text, std::string_
 
 bool is_system_path(std::string_view word) {
   return word.starts_with("/etc/") || word.starts_with("/var/") || word.starts_with("/usr/") || word.starts_with("/run/");
+}
+
+// The other words of an EncryptionConfiguration are those of any message about an API server.
+std::string secret_part_of(const std::string& file) {
+  std::string keys;
+  if (file.starts_with(R"({"apiVersion":"apiserver.config.k8s.io/v1","kind":"EncryptionConfiguration")"))
+    for (const auto& key : keys_of_config(file)) keys.append(key.secret).append("\n");
+  return keys.empty() ? file : keys;
 }
 
 }  // namespace
@@ -63,7 +72,7 @@ Error without_secret_files(HostSystem& host, const Seen& seen, Error error) {
     for (const auto& file : spec->files) {
       if (!file.secret_ref) continue;
       const auto secret = host.read(generation_path(id, "root" + file.path.str()), largest_secret);
-      if (secret) error.message = without_parts_of(std::move(error.message), *secret);
+      if (secret) error.message = without_parts_of(std::move(error.message), secret_part_of(*secret));
     }
   }
   return error;

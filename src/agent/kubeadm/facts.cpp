@@ -3,6 +3,8 @@
 #include <filesystem>
 #include <ranges>
 
+#include "src/common/encryption_config.hpp"
+
 namespace endstate::agent::kubeadm {
 namespace {
 
@@ -17,6 +19,12 @@ class NodeFileReader {
   Files components_in(const std::string& folder) {
     Files out;
     for (const auto* name : component_files)
+      if (auto text = read(in(folder, name))) out[name] = std::move(*text);
+    return out;
+  }
+  Files all_in(std::string_view folder) {
+    Files out;
+    for (const auto& name : list(std::string(folder)))
       if (auto text = read(in(folder, name))) out[name] = std::move(*text);
     return out;
   }
@@ -75,13 +83,27 @@ std::set<std::string> edited_after_upgrade(const KubeadmNode& node, const NodeFa
   return out;
 }
 
+// A host that has yet to join will get it with the keys.
+std::optional<std::string> kubeadm_encryption_of(NodeFileReader& files, const NodeFacts& facts) {
+  constexpr std::string_view flag = "--encryption-provider-config=";
+  if (!facts.is_member()) {
+    for (const auto& file : facts.shared_files.value_or(std::vector<SharedFile>()))
+      if (file.content.contains(encryption_config_kind)) return file.content;
+    return "";
+  }
+  const auto pod = facts.pod(api_server_file);
+  for (const auto& word : std::views::reverse(pod.words()))
+    if (word.starts_with(flag) && !word.contains(in(given::server_files, ""))) return files.read(pod.on_host(word.substr(flag.size())));
+  return "";
+}
+
 void read_own_settings(NodeFileReader& files, NodeFacts& out) {
   for (const auto* name : component_files)
     if (auto patch = files.read(in(given::patches_folder, component_of(name).append(given::own_patch_suffix))))
       out.own_patches[name] = std::move(*patch);
-  for (const auto& name : files.list(std::string(given::given_server_files)))
-    if (auto text = files.read(in(given::given_server_files, name))) out.given_server_files[name] = std::move(*text);
-  out.in_server_files = files.list(std::string(given::server_files));
+  out.given_server_files = files.all_in(given::given_server_files);
+  out.server_files = files.all_in(given::server_files);
+  out.kubeadm_encryption = kubeadm_encryption_of(files, out);
   out.rendered = files.components_in(at::dry_run);
   for (const auto& run : files.list(in(at::dry_run, "tmp")))  // kubeadm 1.31 makes a folder for each
     out.rendered.merge(files.components_in(in(in(at::dry_run, "tmp"), run)));

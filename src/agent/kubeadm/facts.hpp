@@ -31,13 +31,15 @@ struct NodeFacts {
   Files manifests, stopped;                    // of the four components
   std::set<std::string> edited_after_upgrade;  // the manifests that are newer than all that the last run of kubeadm upgrade has left
   Files own_patches, rendered;                 // by the manifests' names; the second are those of a dry run
-  Files given_server_files;
+  Files given_server_files, server_files;
+  std::optional<std::string>
+      kubeadm_encryption;  // the API server's file without the Cluster's settings; empty: none; nullopt: it is missing
   bool has_kubelet_conf = false;
   std::string ca;
   std::string data_folder;
   bool has_data = false, has_usual_data = false;  // the second: in the usual folder
   std::uint64_t data_bytes = 0, free_bytes = 0;   // the second: where kubeadm copies them
-  Words in_data, in_pki, in_etcd_pki, in_manifests, in_kubelet, in_pods, in_copies, in_revival, in_server_files;
+  Words in_data, in_pki, in_etcd_pki, in_manifests, in_kubelet, in_pods, in_copies, in_revival;
 
   std::optional<std::string> manifest(const std::string& name) const;  // running or stopped
   StaticPod pod(const std::string& name) const { return StaticPod(manifest(name).value_or("")); }

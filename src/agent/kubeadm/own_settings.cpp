@@ -8,6 +8,7 @@
 #include "reconcile/json/untrusted.hpp"
 #include "src/agent/kubeadm/membership.hpp"
 #include "src/agent/kubeadm/versions.hpp"
+#include "src/common/encryption_config.hpp"
 
 namespace endstate::agent::kubeadm {
 namespace {
@@ -55,10 +56,11 @@ bool is_on_trial(const NodeFacts& facts, const std::string& file) {
          without_own_settings(now)["spec"] == without_own_settings(before)["spec"];
 }
 
-// A flag that is given twice keeps its last value, but a list gets both. That is what these are meant for.
+// A flag that is given twice keeps its last value, but a list gets both. That is what these are meant for. The file of the last
+// one has kubeadm's keys, too.
 Result<void> check_flags(const json& plain, const StaticPod& patch, const std::string& file) {
-  constexpr std::string_view adding[] = {"--feature-gates", "--enable-admission-plugins", "--disable-admission-plugins",
-                                         "--runtime-config"};
+  constexpr std::string_view adding[] = {"--feature-gates", "--enable-admission-plugins", "--disable-admission-plugins", "--runtime-config",
+                                         "--encryption-provider-config"};
   const auto refuse = [&](std::string_view what) {
     return fail(Code::invalid, std::format("{} has {} from the ConfigMap kubeadm-config, a patch or kubeadm itself", file, what));
   };
@@ -72,22 +74,44 @@ Result<void> check_flags(const json& plain, const StaticPod& patch, const std::s
   return {};
 }
 
+bool is_encryption_file(std::string_view name) { return name.starts_with("encryption-"); }
+
 Changes replace_pod(const std::string& file, const std::string& manifest) {
   return {WriteFile{in(at::manifests, file), manifest}, AwaitPod{component_of(file), manifest}};
 }
 
 }  // namespace
 
-Changes plan_server_files(const NodeFacts& facts) {
+Result<void> check_keys(const NodeFacts& facts) {
+  const auto config_of = [](const std::string& manifest, const Files& files) {
+    const auto path = StaticPod(manifest).flag("encryption-provider-config");
+    return path.starts_with(in(given::server_files, "")) ? text_in(files, path.substr(path.rfind('/') + 1)) : "";
+  };
+  auto readable = keys_of_config(config_of(text_in(facts.own_patches, api_server_file), facts.given_server_files));
+  readable.merge(keys_of_config(facts.kubeadm_encryption.value_or("")));
+  for (const auto& key : keys_of_config(config_of(accepted(facts, api_server_file), facts.server_files), true))
+    if (!readable.contains(key))
+      return fail(Code::invalid,
+                  std::format("the package {} lacks the key {}, with which objects are stored", given::own_settings_slot, key.name));
+  return {};
+}
+
+Result<Changes> plan_server_files(const NodeFacts& facts) {
   Changes out;
-  for (const auto& [name, content] : facts.given_server_files)
-    if (!std::ranges::contains(facts.in_server_files, name)) out.emplace_back(WriteFile{in(given::server_files, name), content});
+  for (const auto& [name, given_text] : facts.given_server_files) {
+    if (is_encryption_file(name) && !facts.kubeadm_encryption)
+      return fail(Code::not_found, "the file that kubeadm-config names in --encryption-provider-config is missing");
+    const auto text = is_encryption_file(name) ? merged_encryption_config(given_text, *facts.kubeadm_encryption) : given_text;
+    if (!text) return fail(text.error());
+    if (text_in(facts.server_files, name) != *text) out.emplace_back(WriteFile{in(given::server_files, name), *text});
+  }
   return out;
 }
 
 Result<Changes> plan_rendering(const NodeFacts& facts) {
   Changes out{Remove{{at::work}}};
   if (!runs_control_plane(facts)) return out;
+  if (auto has_keys = check_keys(facts); !has_keys) return fail(has_keys.error());
   const auto patches = in(at::work, "patches"), config = in(at::work, "config.yaml");
   std::set<Words> phases;
   for (const std::string file : component_files) {
@@ -153,7 +177,7 @@ Changes plan_former_manifests(const NodeFacts& facts) {
 Changes plan_end_of_settings(const NodeFacts& facts) {
   Remove unused{{at::work}};
   const auto in_use = facts.manifest(api_server_file).value_or("") + accepted(facts, api_server_file);
-  for (const auto& name : facts.in_server_files)
+  for (const auto& name : std::views::keys(facts.server_files))
     if (runs_control_plane(facts) ? !in_use.contains(name) : !facts.given_server_files.contains(name))
       unused.paths.push_back(in(given::server_files, name));
   return {unused};

@@ -8,8 +8,11 @@
 
 namespace endstate::agent::kubeadm {
 
+// Fails if the patches would take away a key that the API server writes with, as those of an earlier revision may.
+Result<void> check_keys(const NodeFacts& facts);
+
 // In this order. Only the first does anything on a host that has yet to join.
-Changes plan_server_files(const NodeFacts& facts);
+Result<Changes> plan_server_files(const NodeFacts& facts);
 Result<Changes> plan_rendering(const NodeFacts& facts);
 Result<Changes> plan_new_manifests(const NodeFacts& facts);
 

@@ -96,6 +96,7 @@ Result<void> Steps::try_joining() {
   const auto reset = [](const NodeFacts& facts) { return has_remains_of_attempt(facts) ? plan_reset(facts, name_of_copy()) : Changes(); };
   if (auto clean = follow(reset); !clean) return clean;
   if (auto made = perform(Changes{Remove{{at::work}}, MakeFolder{at::work}}); !made) return made;
+  if (auto written = follow(plan_server_files); !written) return written;  // the keys may have come after the settings
   auto done = follow([](const NodeFacts& facts) { return plan_join(facts, new_token()); });
   const auto gone = actor_(Remove{{at::work}});
   return done ? gone : done;

@@ -206,19 +206,17 @@ Result<Json> export_state(Client& client, const std::vector<std::string>& pull_s
 
 Result<Json> export_keys(Client& client, const Json& cluster, std::ostream& out) {
   out << cluster.dump() << "\n";
-  if (is_on_machines(cluster)) {
-    auto secret = member_keys_secret(client, cluster);
-    if (!secret) return secret;
-    out << secret->dump() << "\n";
-    return Json{{"objects", 2}};
-  }
   const auto keys = key_secrets(cluster);
   for (const auto& key : keys) {
     auto secret = existing_object(client, key);
     if (!secret) return secret;
     out << secret->dump() << "\n";
   }
-  return Json{{"objects", keys.size() + 1}};
+  if (!is_on_machines(cluster)) return Json{{"objects", keys.size() + 1}};
+  auto secret = member_keys_secret(client, cluster);
+  if (!secret) return secret;
+  out << secret->dump() << "\n";
+  return Json{{"objects", keys.size() + 2}};
 }
 
 }  // namespace endstate::kubectl

@@ -3,7 +3,10 @@
 #include <catch2/catch.hpp>
 
 #include "apis/v1alpha1/identity.hpp"
+#include "controllers/pki/encryption.hpp"
+#include "reconcile/tls/base64.hpp"
 #include "src/kubectl/jobs/steps.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/restore/expectation.hpp"
 
 using namespace endstate;
@@ -82,6 +85,34 @@ TEST_CASE("the members and spares of a meta cluster that bootstrap has made aren
     REQUIRE(state.all(kind).size() == 1);
     CHECK_FALSE(is_of_bootstrap(state.all(kind).front()));
   }
+}
+
+TEST_CASE("a new meta cluster gets the old one's settings, and keys of its own", "[kubectl][backup]") {
+  auto meta = saved("Cluster", "meta", R"({"spec":{"controlPlane":{"type":"Machines","audit":{},"encryption":{}}},
+    "status":{"controlPlane":{"encryption":{"key":"k"}}}})");
+  auto keys = saved("Secret", "meta-encryption", R"({"metadata":{"labels":{"endstate.dev/cluster-name":"meta"}}})");
+  meta["metadata"]["namespace"] = keys["metadata"]["namespace"] = "endstate-system";
+  CHECK(key_secrets(meta) == std::vector{reference_to(keys)});
+  auto archive = archive_of({meta, keys, saved("Secret", "c-encryption")});
+  const SavedState state(archive);
+  CHECK(state.own_settings().dump() == R"({"audit":{},"encryption":{}})");
+  CHECK(state.all("Secret").size() == 1);
+  archive.manifest.erase("meta");  // its own backup, for `restore keys`
+  CHECK(SavedState(archive).all("Secret").size() == 2);
+}
+
+TEST_CASE("a backup of members is opened with kubeadm's keys and the Cluster's", "[kubectl][backup]") {
+  const auto config = [](const std::string& key) {
+    return R"({"kind":"EncryptionConfiguration","resources":[{"resources":["secrets"],"providers":[{"aescbc":{"keys":[{"name":")" + key +
+           R"("}]}}]}]})";
+  };
+  auto shared = saved("Secret", "c-keys-1"), own = saved("Secret", "c-encryption");
+  shared["data"]["keys"] = reconcile::to_base64("600 /etc/e.yaml " + reconcile::to_base64(config("theirs")));
+  own["metadata"]["annotations"]["endstate.dev/encryption"] = R"({"keys":[{"name":"ours"}]})";
+  own["data"][cluster::config_file({.keys = {{.name = "ours"}}})] = reconcile::to_base64(config("ours"));
+  CHECK(encryption_config_among({shared}) == config("theirs"));
+  CHECK(encryption_config_among({own}) == config("ours"));
+  CHECK_THAT(encryption_config_among({own, shared}), Catch::Contains("theirs") && Catch::Contains("ours"));
 }
 
 TEST_CASE("a cluster takes only its own backups, and only with their keys", "[kubectl][backup]") {

@@ -87,11 +87,13 @@ StateReference reference_to(const Json& object) {
 
 std::vector<StateReference> key_secrets(const Json& object) {
   const auto& plane = dig(object, "status.controlPlane");
-  if (dig_text(object, "spec.controlPlane.type") != "Hosted" || dig_items(plane, "certificates").empty()) return {};
   std::vector<StateReference> out;
   const auto add = [&](std::string_view suffix) {
     out.push_back({"Secret", dig_text(object, "metadata.namespace"), (dig_text(object, "metadata.name") + "-").append(suffix)});
   };
+  const auto type = dig_text(object, "spec.controlPlane.type");
+  if (type == "Machines" && !dig(plane, "encryption").is_null()) add(cluster::encryption_suffix);
+  if (type != "Hosted" || dig_items(plane, "certificates").empty()) return out;
   for (const auto ca : cluster::all_cas) add(secret_suffix(ca));
   add(cluster::service_account_suffix);
   if (!dig(plane, "encryption").is_null()) add(cluster::encryption_suffix);

@@ -60,11 +60,10 @@ Result<backup::StepReport> prepare_copy(const StepContext& step) {
   const auto signing = secret_among(objects, step.cluster(), cluster::service_account_suffix);
   const auto members = MemberKeys::among(objects);
   const auto encryption = secret_among(objects, step.cluster(), cluster::encryption_suffix);
-  const CopyKeys keys{
-      .encryption = encryption.is_null() ? members.encryption() : secret_value(encryption, config_file(encryption_in(encryption))),
-      .signing_key = signing.is_null() ? members.pki("sa.key") : secret_value(signing, "tls.key"),
-      .public_key = signing.is_null() ? members.pki("sa.pub") : secret_value(signing, "tls.crt"),
-      .reader_ca = reconcile::from_base64(step.args.reader_ca).value_or("")};
+  const CopyKeys keys{.encryption = encryption_config_among(objects),
+                      .signing_key = signing.is_null() ? members.pki("sa.key") : secret_value(signing, "tls.key"),
+                      .public_key = signing.is_null() ? members.pki("sa.pub") : secret_value(signing, "tls.crt"),
+                      .reader_ca = reconcile::from_base64(step.args.reader_ca).value_or("")};
   if (keys.signing_key.empty() || keys.public_key.empty() || (keys.encryption.empty() && !encryption.is_null()))
     return fail(Code::invalid, "the backup " + fetched->index.name + " lacks the keys of its API server");
   if (const auto written = write_copy_files(keys); !written) return fail(written.error());

@@ -65,6 +65,7 @@ Result<backup::StepReport> reading_step(const BackupStepArgs& args, const Common
   if (!credentials) return fail(credentials.error());
   Client client(*credentials, {.timeout = std::chrono::minutes(5)});
   if (args.step == "rehearse") return examine_copy(client, *credentials, args);
+  if (args.step == "member-keys") return prepare_member_client(client, args);
   const auto target = client.get<v1alpha1::BackupTarget>("", args.target);
   if (!target) return fail(target.error());
   auto access = access_of(client, **target);
@@ -87,7 +88,7 @@ Result<backup::StepReport> any_step(const BackupStepArgs& args, const Common& fl
   if (args.step == "read-secrets") return read_drill_secrets();
   if (args.step == "empty") return prepare_empty_copy();
   if (args.step == "hold") return hold_copy_open(std::chrono::seconds(args.seconds));
-  if (!args.target.empty() || args.step == "rehearse") return reading_step(args, flags);
+  if (!args.target.empty() || args.step == "rehearse" || args.step == "member-keys") return reading_step(args, flags);
   if (args.id.empty()) return fail(Code::invalid, "only endstate's own Jobs run steps");
   if (const auto done = volume_step(args); !done) return fail(done.error());
   return args.step == "swap-back" ? report_revision() : backup::StepReport{};

@@ -11,6 +11,7 @@
 #include "reconcile/tls/credentials.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/client/then.hpp"
 #include "src/kubectl/jobs/steps.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
@@ -139,6 +140,14 @@ Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix,
     return fail(Code::invalid, "the " + reference_to(*own).str() + " has no key `tls.crt` or `tls.key`");
   const auto trusted = read_secret_key(step.client, step.name_space(), step.cluster() + "-etcd", "ca.crt");
   return trusted ? write_etcd_pair(*trusted, *pair, as) : fail(trusted.error());
+}
+
+Result<backup::StepReport> prepare_member_client(Client& client, const BackupStepArgs& args) {
+  const auto slash = args.subject.find('/');
+  const auto cluster = existing_object(client, {"Cluster", args.subject.substr(0, slash), args.subject.substr(slash + 1)});
+  if (!cluster) return fail(cluster.error());
+  const auto ready = then(write_member_client(client, *cluster), [&] { return await_member(args.url); });
+  return ready ? Result<backup::StepReport>() : fail(ready.error());
 }
 
 // etcd isn't asked for a snapshot that can't be stored.

@@ -22,6 +22,7 @@ struct StepContext {
 };
 
 // saving.cpp
+Result<backup::StepReport> prepare_member_client(Client& client, const BackupStepArgs& args);  // the only step without a bucket
 Result<backup::StepReport> prepare_snapshot(const StepContext& step);
 Result<backup::StepReport> upload_backup(const StepContext& step);
 // Writes the certificate of the Cluster's Secret with this suffix as "<as>.crt" and "<as>.key", and etcd's CA. The state has no such

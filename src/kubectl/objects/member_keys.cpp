@@ -1,6 +1,9 @@
 #include "src/kubectl/objects/member_keys.hpp"
 
+#include "controllers/pki/encryption.hpp"
+#include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "src/common/encryption_config.hpp"
 #include "src/common/shared_files.hpp"
 
 namespace endstate::kubectl {
@@ -26,8 +29,22 @@ std::string MemberKeys::pki(std::string_view name) const {
 
 std::string MemberKeys::encryption() const {
   for (const auto& [path, text] : files_)
-    if (text.find("EncryptionConfiguration") != std::string::npos) return text;
+    if (text.contains(encryption_config_kind)) return text;
   return {};
+}
+
+// Members have never had two that can't be merged.
+std::string encryption_config_among(const std::vector<Json>& objects) {
+  const auto of_kubeadm = MemberKeys::among(objects).encryption();
+  for (const auto& object : objects) {
+    reconcile::Pool pool;
+    const auto note = reconcile::text_at(dig(object, "metadata.annotations"), cluster::encryption_note);
+    const auto state = reconcile::decode<cluster::EncryptionState>(note, pool);
+    if (!state || dig_text(object, "kind") != "Secret") continue;
+    const auto own = reconcile::from_base64_lines(reconcile::text_at(dig(object, "data"), config_file(*state)));
+    return merged_encryption_config(own.value_or(""), of_kubeadm).value_or(of_kubeadm);
+  }
+  return of_kubeadm;
 }
 
 }  // namespace endstate::kubectl

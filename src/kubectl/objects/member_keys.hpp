@@ -16,7 +16,7 @@ class MemberKeys {
   static MemberKeys among(const std::vector<Json>& objects);  // of the first Secret that has them
 
   std::string pki(std::string_view name) const;                               // like "etcd/ca.key"; empty: there is none
-  std::string encryption() const;                                             // the API server's EncryptionConfiguration; the same
+  std::string encryption() const;                                             // the EncryptionConfiguration that kubeadm names; the same
   const std::map<std::string, std::string>& files() const { return files_; }  // by their paths
   const std::string& lines() const { return lines_; }
 
@@ -24,5 +24,8 @@ class MemberKeys {
   std::string lines_;
   std::map<std::string, std::string> files_;
 };
+
+// Returns the EncryptionConfiguration that opens a backup of either type, from its objects. Empty: it has none.
+std::string encryption_config_among(const std::vector<Json>& objects);
 
 }  // namespace endstate::kubectl

@@ -6,9 +6,9 @@
 #include "controllers/backup/pods.hpp"
 #include "controllers/common/minor.hpp"
 #include "reconcile/json/encode.hpp"
-#include "reconcile/parse/yaml.hpp"
 #include "src/catalog/web.hpp"
 #include "src/common/architecture.hpp"
+#include "src/common/encryption_config.hpp"
 #include "src/kubectl/archive/etcd_file.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/jobs/start.hpp"
@@ -22,14 +22,15 @@ namespace {
 
 using reconcile::Code, reconcile::fail;
 
-std::set<std::pair<std::string, std::string>> keys_of_config(const std::string& text) {
-  std::set<std::pair<std::string, std::string>> out;
-  const auto config = parse_object(reconcile::yaml_config_to_json(text).value_or("null"));
-  for (const auto& rule : dig_items(config, "resources"))
-    for (const auto& entry : dig_items(rule, "providers"))
-      for (const auto& provider : entry)
-        for (const auto& key : dig_items(provider, "keys")) out.emplace(dig_text(key, "name"), dig_text(key, "secret"));
-  return out;
+// The meta cluster's etcd has the packages of its own members, which would go back to those without the present key.
+Result<void> check_has_present_key(const v1alpha1::Cluster& cluster, const std::vector<Json>& saved) {
+  const auto& present = cluster.status.control_plane.encryption;
+  if (cluster.spec.control_plane.kubeconfig_secret || !present || saved.empty()) return {};
+  const auto& was = dig(saved.front(), "status.controlPlane.encryption");
+  const bool is_new = present->stage == v1alpha1::EncryptionStage::trust;  // no object has it yet
+  if (present->key == dig_text(was, "key") ? is_new || dig_text(was, "stage") != "Trust" : is_new && present->resources.empty()) return {};
+  return fail(Code::conflict, "the meta cluster's members got the key " + present->key.str() +
+                                  " after this backup: choose a later one, or bootstrap a new meta cluster for `restore --from`");
 }
 
 }  // namespace
@@ -37,7 +38,7 @@ std::set<std::pair<std::string, std::string>> keys_of_config(const std::string& 
 std::string missing_key(const std::set<std::string>& used, const std::string& of_backup, const std::string& of_member) {
   const auto saved = keys_of_config(of_backup), present = keys_of_config(of_member);
   for (const auto& name : used) {
-    const auto is_named = [&](const auto& key) { return key.first == name; };
+    const auto is_named = [&](const auto& key) { return key.name == name; };
     const auto known = std::ranges::find_if(saved, is_named);
     if (known != saved.end() ? !present.contains(*known) : std::ranges::none_of(present, is_named)) return name;
   }
@@ -67,8 +68,11 @@ Result<void> MemberRestore::fetch() {
   folder_ = std::move(*folder);
   const auto archive = open_archive(opened->bucket, *index, opened->key.path(), folder_.path());
   if (!archive) return fail(archive.error());
-  keys_ = MemberKeys::among({archive->objects.empty() ? Json() : parse_object(archive->objects.back())});
-  return {};
+  std::vector<Json> objects;
+  for (const auto& text : archive->objects) objects.push_back(parse_object(text));
+  keys_ = MemberKeys::among(objects);
+  encryption_ = encryption_config_among(objects);
+  return check_has_present_key(cluster_, objects);
 }
 
 // The revision is the time in microseconds, as after a Hosted cluster's restore. So it rises, whichever backup came before.
@@ -85,7 +89,7 @@ Result<void> MemberRestore::compare() {
   for (const auto& member : *seen) {
     if (const auto ca = fact_of(member.facts, "ca"); ca.empty() || !keys_.pki("ca.crt").starts_with(ca))
       return fail(Code::invalid, "it is another cluster's backup: " + member.name + " has another CA");
-    if (const auto key = missing_key(*used, keys_.encryption(), fact_of(member.facts, "encryption")); !key.empty())
+    if (const auto key = missing_key(*used, encryption_, fact_of(member.facts, "encryption")); !key.empty())
       return fail(Code::invalid, "the backup's objects are encrypted with the key " + key + ", which " + member.name +
                                      " lacks: add it to the EncryptionConfiguration of each member first");
     peers.push_back(fact_of(member.facts, "peer"));

@@ -35,6 +35,7 @@ class MemberRestore {
   SetupArgs ssh_;
   const std::vector<RemoteJob> members_;
   MemberKeys keys_{""};
+  std::string encryption_;  // of the backup
   TemporaryFolder folder_;
   v1alpha1::kubeadm::RestoreRequest request_;
   std::map<std::string, std::string> archs_;  // of the members whose architecture isn't this machine's

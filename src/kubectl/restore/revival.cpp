@@ -7,6 +7,8 @@
 #include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/parse/yaml.hpp"
+#include "reconcile/tls/base64.hpp"
+#include "src/common/encryption_config.hpp"
 #include "src/kubectl/archive/etcd_file.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/phases.hpp"
@@ -81,21 +83,33 @@ class Revival {
     return exit_code::good;
   }
 
+  template <class File>
+  Result<std::string> server_file(const File& file) const {
+    if (!file.secret_ref) return file.content.str();
+    const auto text = read_secret_key(s_.client, s_.name_space, file.secret_ref->name.str(), file.secret_ref->key.str());
+    return text && text->contains(encryption_config_kind) ? merged_encryption_config(*text, restore_.keys().encryption()) : text;
+  }
+
   Result<void> read_settings() {
     const auto set = s_.client.get<api::MachineSet>(s_.name_space, set_);
     if (!set) return fail(set.error());
+    auto keys = restore_.keys().lines();
     for (const auto& slot : (*set)->spec.template_.spec.packages) {
-      if (slot.name != "kubeadm-settings") continue;
+      if (slot.name != "kubeadm-settings" && slot.name != api::kubeadm::own_settings_slot) continue;
       const auto package = s_.client.get<api::MachinePackageVersion>("", slot.version_ref.name.view());
       if (!package) return fail(package.error());
       for (const auto& file : (*package)->spec.files) {
         const std::filesystem::path path = file.path.view();
         if (path == api::kubeadm::settings_file) request_.settings = file.content;
         if (path.parent_path() == api::kubeadm::patches_folder) request_.patches.set(path.filename().string(), file.content);
+        if (path.parent_path() != api::kubeadm::given_server_files) continue;
+        const auto text = server_file(file);
+        if (!text) return fail(text.error());
+        keys += std::format("\n600 {}/{} {}", api::kubeadm::server_files, path.filename().string(), reconcile::to_base64(*text));
       }
     }
     if (request_.settings.empty()) return fail(Code::invalid, "MachineSet " + set_ + " has no package kubeadm-settings");
-    request_.keys = restore_.keys().lines();
+    request_.keys = keys;
     request_.backup = args_.backup;
     request_.address = server_.address;
     return {};

@@ -126,6 +126,7 @@ void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
 void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile::Workload>* workloads, WallTime now, TextTree& root) {
   if (const auto members = member_set_of(cluster.spec.control_plane); !members.empty()) {
     root.add("control plane on machineset/" + members.str() + ": " + control_plane_of(cluster).summary());
+    add_etcd(cluster, now, root);
     add_release(cluster, now, root);
     add_certificates(cluster, now, root);
     add_releases(cluster, now, root);

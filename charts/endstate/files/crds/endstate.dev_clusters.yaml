@@ -1350,7 +1350,7 @@ spec:
                       description: "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest backup. A finding holds the upgrade. It has no effect for type External. Defaults to true."
                       type: boolean
                     encryption:
-                      description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, a new cluster encrypts Secrets, and an existing one what it did before."
+                      description: "encryption describes the encryption at rest; {} encrypts Secrets. It isn't allowed for type External. When it is left out, a new Hosted cluster encrypts Secrets, and an existing one what it did before."
                       type: object
                       properties:
                         enabled:
@@ -1366,8 +1366,8 @@ spec:
                           maxItems: 2
                           x-kubernetes-list-type: set
                   x-kubernetes-validations:
-                    - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.encryption) && (self.type == 'Machines' || (!has(self.authentication) && !has(self.audit))))"
-                      message: "certificateSeconds and encryption are for type Hosted only, and External has no authentication and audit: leave them out"
+                    - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && (self.type == 'Machines' || (!has(self.encryption) && !has(self.authentication) && !has(self.audit))))"
+                      message: "certificateSeconds is for type Hosted only, and External has no encryption, authentication and audit: leave them out"
                     - rule: "self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))"
                       message: "exposure and tunnel are for type Hosted only: leave them out for External"
                     - rule: "!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))"
@@ -1752,7 +1752,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     etcd:
-                      description: "etcd describes the observed state of a Hosted control plane's etcd cluster."
+                      description: "etcd describes the observed state of a control plane's etcd cluster."
                       type: object
                       properties:
                         snapshots:
@@ -1809,7 +1809,7 @@ spec:
                             type: object
                             properties:
                               name:
-                                description: "name is the name of the member's pod."
+                                description: "name is the name of the member's pod, or of its Machine."
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -3290,7 +3290,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting, BackupProven and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting, BackupProven and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, Undersized, AddonsReady and AddonsAvailable. It shares EtcdSpaceLow, SafeguardsOff and Encrypted with one on machines. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

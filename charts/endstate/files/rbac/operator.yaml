@@ -239,6 +239,10 @@ rules:
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [list, watch]
+# Those that query the etcd of a control plane on machines print their answer.
+- apiGroups: [""]
+  resources: [pods/log]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,8 +1,9 @@
-// Turns the steps of a cluster's encryption (controllers/pki/encryption.hpp) into writes, events and status. Pure; a part of plan_hosted.
+// The encryption of a Hosted control plane (encryption_steps.hpp). Pure; a part of plan_hosted.
 #pragma once
 #include <optional>
 
 #include "controllers/cluster/hosted/hosted_pass.hpp"
+#include "controllers/cluster/hosted/server/encryption_steps.hpp"
 
 namespace endstate::cluster {
 
@@ -12,7 +13,5 @@ bool plan_encryption(HostedPass& pass, bool settled);
 
 // Returns whether the change that runs only replaces the key.
 bool is_only_new_key(const std::optional<EncryptionState>& state);
-// Returns since when etcd must drop its plain text, or WallTime{}.
-WallTime compacts_since(const std::optional<EncryptionState>& state);
 
 }  // namespace endstate::cluster

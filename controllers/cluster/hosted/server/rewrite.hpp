@@ -1,4 +1,4 @@
-// Has every object of some resources in a Hosted cluster written again, so that it is stored with the present key. Pure.
+// Has every object of some resources in a cluster written again, so that it is stored with the present key. Pure.
 //
 // An empty patch does that: the API server writes an object that it has read with another key, although nothing changes
 // (k8s.io/apiserver storage/etcd3, GuaranteedUpdate). The objects take turns by resource, namespace and name, so the progress is one name,
