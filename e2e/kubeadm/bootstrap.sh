@@ -132,10 +132,17 @@ story_power() {
 
 has_maps() { [[ $(kubectl_admin get configmaps -l story=restore -o 'jsonpath={.items[*].metadata.name}') == "$1" ]]; }
 add_map() { kubectl_admin create configmap "$1" && kubectl_admin label configmap "$1" story=restore; }
+schedulers_have_flag() {
+  kubectl_admin -n kube-system get pods -l component=kube-scheduler -o json |
+    jq -e '.items | length > 0 and all(.spec.containers[0].args == ["--v=2"])' && meta_set_is_ready
+}
 story_restore() {
   local backup
   start_bucket
   add_map before
+  kubectl_admin -n endstate-system patch clusters.endstate.dev meta --type merge \
+    -p '{"spec": {"controlPlane": {"components": {"kubeScheduler": {"args": ["--v=2"]}}}}}'
+  check "the meta cluster gets a flag" patiently 600 schedulers_have_flag
   check "the chart gets a value" plugin "${bootstrap[@]}" "${as_here[@]}" --set logLevel=warning
   timed "all is backed up and proven, also the control plane on machines" plugin backup setup "$bucket" "${at_bucket[@]}" \
     --key "$site/backup.key" --timeout 15m
@@ -169,6 +176,7 @@ story_all_lost() {
   check "with the chart's values" grep -F -e --log-level=warning <(kubectl_admin -n endstate-system get deployments -o json)
   check "kubectl endstate verify passes" patiently 300 plugin verify prod
   say "that took $((SECONDS - began)) s"
+  check "the new meta cluster gets the old one's flag" patiently 600 schedulers_have_flag
   check "no container of the workload cluster was restarted" \
     test -z "$(grep -vxFf <(workload_processes) <(grep pause "$RUN_DIR/processes"))"
 }

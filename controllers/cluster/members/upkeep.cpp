@@ -11,6 +11,7 @@
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/etcd/steps.hpp"
 #include "controllers/cluster/hosted/children/safeguards.hpp"
+#include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/server/encryption_steps.hpp"
 #include "controllers/cluster/hosted/server/sources.hpp"
 #include "controllers/cluster/members/settings_package.hpp"
@@ -242,6 +243,7 @@ class MemberUpkeepPlanner {
     std::ranges::move(steps.plan.queries, std::back_inserter(plan_.queries));
     std::ranges::move(steps.plan.events, std::back_inserter(plan_.events));
     if (steps.plan.again) reconcile::look_again(plan_.again, *steps.plan.again);
+    if (steps.differs) reconcile::look_again(plan_.again, hosted_poll);
   }
 
   // Only a person can end these.

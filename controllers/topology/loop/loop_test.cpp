@@ -394,8 +394,8 @@ TEST_CASE("a pool's new agent comes before the packages that may need it", "[top
   w.settle();
   w.edit("workers: [{name: general, packages: [{name: kubeadm, versionRef: {name: b}}, {name: endstate-agent, versionRef: {name: new}}]}]");
   const auto slots = w.machine_spec("prod-general")["packages"];
-  REQUIRE(slots.size() == 2);
-  CHECK(slots[0]["name"] == "endstate-agent");
+  CHECK(slots.at(0)["name"] == "endstate-agent");
+  CHECK(slots.at(1)["name"] == "kubeadm");
 }
 
 TEST_CASE("a paused Cluster's sets aren't written", "[topology]") {

@@ -61,7 +61,8 @@ Result<void> Steps::accept() {
 
 Result<void> Steps::check(const std::string& version) {
   const auto facts = observe(node_);
-  return facts ? check_upgrade(*facts, version) : fail(facts.error());
+  const auto fits = facts ? check_upgrade(*facts, version) : fail(facts.error());
+  return fits && needs_upgrade(*facts, version) ? check_keys(*facts) : fits;
 }
 
 // An upgrade by the distribution would replace the programs that the agent installs.
@@ -82,6 +83,7 @@ Result<void> Steps::upgrade(const std::string& version) {
   auto done = follow([&](const NodeFacts& facts) -> Result<Changes> {
     if (!needs_upgrade(facts, version)) return Changes();
     if (!facts.is_member()) return plan_upgrade(facts, version, false);
+    if (auto has_keys = check_keys(facts); !has_keys) return fail(has_keys.error());
     const auto access = access_by(node_, at::admin_conf);
     const auto of_cluster = access ? cluster_version(node_, *access) : fail(access.error());
     if (!of_cluster) return fail(of_cluster.error());

@@ -6,7 +6,6 @@
 #include "controllers/common/minor.hpp"
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "src/agent/kubeadm/own_settings.hpp"
 #include "src/common/lines.hpp"
 
 namespace endstate::agent::kubeadm {
@@ -97,7 +96,6 @@ Result<void> check_upgrade(const NodeFacts& facts, const std::string& version) {
                                            "rollout retry)",
                                            journal.version, version));
   if (auto ended = check_no_restore(facts); !ended) return ended;
-  if (auto has_keys = check_keys(facts); !has_keys) return has_keys;
   for (const auto& [name, accepted] : journal.manifests)
     if (facts.manifest(name) != accepted && !is_of_killed_upgrade(facts, name)) return fail(edited_by_hand(facts, name));
   if (facts.free_bytes / 3 <= facts.data_bytes)

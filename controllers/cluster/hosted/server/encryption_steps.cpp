@@ -10,7 +10,6 @@
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/hosted_pass.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"
-#include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/plan_keys.hpp"
 #include "controllers/cluster/hosted/server/rewrite.hpp"
 #include "controllers/pki/file_requests.hpp"
@@ -82,9 +81,7 @@ class EncryptionPlanner {
       status.rewritten = rewrite(state, status.rewritten.view());
     input.compacted = state.stage == EncryptionStage::compact && servers_.is_wiped;
     out_.status = std::move(status);
-    if (state.stage == EncryptionStage::none && state.resources == input.wanted) return;
-    out_.differs = true;
-    reconcile::look_again(out_.plan.again, hosted_poll);
+    out_.differs = state.stage != EncryptionStage::none || state.resources != input.wanted;
   }
   std::string rewrite(const EncryptionState& state, std::string_view progress) {
     auto plan = plan_rewrite(in_, state, progress);

@@ -16,8 +16,8 @@ struct EncryptingServers {
 };
 
 struct EncryptionPlan {
-  bool is_current = false;  // API servers may start with the Secret as it is
-  bool differs = false;
+  bool is_current = false;                             // API servers may start with the Secret as it is
+  bool differs = false;                                // a change is under way, which no watch event may end
   std::optional<v1alpha1::EncryptionStatus> status{};  // nullopt: it stays
   std::optional<HostedProblem> problem{};
   reconcile::Plan plan{};

@@ -38,6 +38,7 @@ bool plan_encryption(HostedPass& pass, bool settled) {
   if (steps.status) out.status.encryption = std::move(steps.status);
   if (!out.problem) out.problem = std::move(steps.problem);
   out.differs = out.differs || steps.differs;
+  if (steps.differs) reconcile::look_again(out.again, hosted_poll);
   return steps.is_current;
 }
 
