@@ -123,6 +123,7 @@ class MemberUpkeepPlanner {
   }
 
   void keep_space() {
+    job_failure_ = failure_of_jobs();
     const bool acts = may_act() && members_.size() <= most_etcd_members && s_.members.etcd_job && s_.members.knows_jobs &&
                       s_.connection.reachable == api::ConditionStatus::true_ && !waits_after_failure();
     if (acts) ask_for_etcd();
@@ -136,6 +137,7 @@ class MemberUpkeepPlanner {
                 .busy = !are_all_at_rest() || std::ranges::any_of(members_, in_maintenance),
                 .patient = false,
                 .quota = first_ != nullptr ? first_->quota : 0,
+                .interval = job_failure_.empty() ? survey_at_rest : heal_again,
                 .now = s_.now,
                 .wipe_since = compacts_since(s_.hosted.encryption),
                 .suspected = last_failure_of_member()},
@@ -168,7 +170,6 @@ class MemberUpkeepPlanner {
 
   void report(MembersPlan space) {
     out_.space_low = space_line(space.members);
-    job_failure_ = failure_of_jobs();
     if (!job_failure_.empty() && (!out_.space_low || out_.space_low->status != api::ConditionStatus::true_))
       out_.space_low = {api::ConditionStatus::unknown, api::reason::etcd_not_reached, job_failure_};
     if ((out_.problem = std::move(space.problem))) out_.problem->kind = "Machine";

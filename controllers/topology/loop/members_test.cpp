@@ -210,6 +210,13 @@ TEST_CASE("the etcd of members is surveyed, defragmented while all are healthy, 
     CHECK(w.jobs.size() == 4);
     CHECK_FALSE(w.object<api::Cluster>("meta")["status"].contains("operations"));
   }
+  SECTION("a survey fails") {
+    w.is_reachable = false;
+    CHECK(w.until([&] { return w.condition("EtcdSpaceLow")["status"] == "Unknown"; }, 90s));
+    w.is_reachable = true;
+    w.says_ready("m1", "True");
+    CHECK(w.until([&] { return w.condition("EtcdSpaceLow")["status"] == "False"; }, 660s));
+  }
   SECTION("no agent can write") {
     w.is_full = true;
     CHECK(w.until([&] { return w.condition("EtcdSpaceLow")["reason"] == "EtcdFull"; }, 90s));
