@@ -211,6 +211,7 @@ story_all_back() {
   kubectl_admin annotate machines.endstate.dev -l endstate.dev/set-name=prod-control-plane endstate.dev/confirm-delete=true
   kubectl_admin delete machines.endstate.dev -l endstate.dev/set-name=prod-control-plane --wait=false
   check "the only member isn't deleted" within 60 member_waits '.blockedBy.reason == "QuorumAtRisk"'
+  edit_plane '{"encryption": {"enabled": false}}'
   timed "all nodes are given back" plugin adopt prod --undo
   check "with the same PIDs" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
   sleep 40 # then an agent forgets its cluster

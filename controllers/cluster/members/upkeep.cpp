@@ -114,6 +114,7 @@ class MemberUpkeepPlanner {
   }
   // It is also reported while the Job is tried again.
   std::string failure_of_jobs() const {
+    if (s_.members.cant_list_etcd && compacts_since(s_.hosted.encryption) != WallTime{}) return "the pods of etcd can't be listed";
     const auto* last = last_ended_job();
     if (last != nullptr && state_of(*last) == JobState::failed)
       return "Job " + last->metadata.key().str() + " has failed: " + failure_of(s_.hosted, *last);

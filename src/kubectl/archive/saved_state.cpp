@@ -109,16 +109,17 @@ bool is_of_bootstrap(const Json& object) {
 }
 
 SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.manifest)) {
-  std::set<std::string> own_clusters, gone;     // `gone`: uids
-  std::map<std::string, std::string> clusters;  // of Machines, by their identities
-  for (auto& text : archive.objects) {          // Clusters come before what belongs to them
+  const bool is_of_state = manifest_.contains("meta");  // the backup of one cluster is for the same meta cluster
+  std::set<std::string> own_clusters, gone;             // `gone`: uids
+  std::map<std::string, std::string> clusters;          // of Machines, by their identities
+  for (auto& text : archive.objects) {                  // Clusters come before what belongs to them
     const auto object = parse_head(text);
     const auto kind = dig_text(object, "kind");
-    if (kind == "Cluster" && is_the_meta_cluster(object)) own_clusters.insert(cluster_of_object(object));
+    if (kind == "Cluster" && is_of_state && is_the_meta_cluster(object)) own_clusters.insert(cluster_of_object(object));
     if (kind == "Cluster" && is_of_bootstrap(object))
       for (const char* field : {"components", "authentication", "audit", "encryption"})
         if (const auto& value = dig(dig(object, "spec.controlPlane"), field); !value.is_null()) own_settings_[field] = value;
-    if (kind == "Secret" && manifest_.contains("meta") && own_clusters.contains(cluster_of_written_secret(object))) continue;
+    if (kind == "Secret" && own_clusters.contains(cluster_of_written_secret(object))) continue;
     const bool is_spare = kind == "Host" && is_of_bootstrap(object) && dig(object, "spec.consumerRef").is_null();
     const bool is_own = is_spare || own_clusters.contains(cluster_of_object(object)) ||
                         gone.contains(dig_text(object, "spec.consumerRef.uid")) ||

@@ -99,6 +99,7 @@ TEST_CASE("a new meta cluster gets the old one's settings, and keys of its own",
   CHECK(state.all("Secret").size() == 1);
   archive.manifest.erase("meta");  // its own backup, for `restore keys`
   CHECK(SavedState(archive).all("Secret").size() == 2);
+  CHECK(SavedState(archive).all("Cluster").size() == 1);
 }
 
 TEST_CASE("a backup of members is opened with kubeadm's keys and the Cluster's", "[kubectl][backup]") {

@@ -54,7 +54,8 @@ Json naming_members(const std::string& set) {
   out["spec"]["controlPlane"] = {{"type", set.empty() ? "External" : "Machines"},
                                  {"machineSetRef", set.empty() ? Json() : Json{{"name", set}}}};
   if (set.empty())
-    for (const char* of_members : {"components", "authentication", "audit"}) out["spec"]["controlPlane"][of_members] = nullptr;
+    for (const char* of_members : {"components", "authentication", "audit", "encryption"})
+      out["spec"]["controlPlane"][of_members] = nullptr;
   return out;
 }
 

@@ -42,7 +42,7 @@ class EncryptionPlanner {
     if (state_) follow(*state_, input);
     const auto step = next_encryption(input);
     if (step) take(*step);
-    if (input.asked && input.wanted.empty()) event(true, "there is no key to replace: nothing is encrypted");
+    if (input.asked && input.wanted.empty()) event(true, "there is no key to replace: controlPlane.encryption doesn't encrypt anything");
     // Also in the passes after the step, because a request whose removal was lost would replace the key twice.
     const bool begins = step && step->new_key, has_new_key = state_ && state_->stage == v1alpha1::EncryptionStage::trust;
     if (input.asked && (input.wanted.empty() || begins || has_new_key)) remove_request();
