@@ -35,7 +35,7 @@ std::string MemberKeys::encryption() const {
 
 // Members have never had two that can't be merged.
 std::string encryption_config_among(const std::vector<Json>& objects) {
-  const auto of_kubeadm = MemberKeys::among(objects).encryption();
+  auto of_kubeadm = MemberKeys::among(objects).encryption();
   for (const auto& object : objects) {
     reconcile::Pool pool;
     const auto note = reconcile::text_at(dig(object, "metadata.annotations"), cluster::encryption_note);
