@@ -145,9 +145,11 @@ class MemberUpkeepPlanner {
                space);
     const EtcdSteps steps(etcd_, s_.hosted);
     out_.holds_members = s_.members.etcd_job && (!s_.members.knows_jobs || steps.is_defragmenting());
+    const bool begins_job = !space.actions.empty() && space.permit.empty();
     const bool is_locked = std::ranges::contains(cluster_.status.operations, api::operation::control_plane_repair,
                                                  [](const auto& operation) { return operation.type.view(); });
-    if (s_.members.etcd_job && (!s_.members.knows_jobs || steps.any_runs() || is_locked))  // no event of a Job wakes this loop
+    if (s_.members.etcd_job &&
+        (!s_.members.knows_jobs || begins_job || steps.any_runs() || is_locked))  // no event of a Job wakes this loop
       reconcile::look_again(plan_.again, 2s);
     if (space.again) reconcile::look_again(plan_.again, *space.again);
     std::ranges::move(space.queries, std::back_inserter(plan_.queries));

@@ -155,10 +155,16 @@ TEST_CASE("members write with a key only when all of them can read it", "[member
     CHECK_THAT(w.configs[2], Contains(writer_of(w.configs[3])));
     CHECK(writer_of(w.configs[3]) != writer_of(w.configs[1]));
 
-    const auto slots = w.slots();
+    const auto keys = [&] { return w.object<api::MachinePackageVersion>(w.slots()[0]["versionRef"]["name"])["spec"]["files"].back(); };
+    const auto before = keys();
     w.remove<Secret>("meta-encryption");
-    w.patch<api::Cluster>("meta", yaml("{status: null}"), "status");
     w.edit("audit: {}");
+    w.settle();
+    CHECK(w.condition("Stalled")["reason"] == "KeyLost");
+    CHECK(keys() == before);
+    const auto slots = w.slots();
+    w.patch<api::Cluster>("meta", yaml("{status: null}"), "status");
+    w.edit("audit: null");
     w.settle(120s);
     CHECK(w.condition("Stalled")["reason"] == "KeyLost");
     CHECK(w.all<Secret>().empty());
@@ -216,6 +222,7 @@ TEST_CASE("the etcd of members is surveyed, defragmented while all are healthy, 
     w.is_reachable = true;
     w.says_ready("m1", "True");
     CHECK(w.until([&] { return w.condition("EtcdSpaceLow")["status"] == "False"; }, 660s));
+    CHECK(w.until([&] { return w.jobs.size() == 5; }, 60s));
   }
   SECTION("no agent can write") {
     w.is_full = true;
